@@ -53,6 +53,8 @@ struct scenario {
   std::map<std::string, std::uint64_t> redraws{};
   /// Changes the plan of each process, as a test does to remove a guard. No seed draws one.
   std::function<void(plan&)> tamper{};
+  /// Adds to the plug-ins of each process: that of a host, or one with all nodes.
+  std::function<void(struct plug_ins&, std::optional<std::size_t> host)> plug{};
 
   [[nodiscard]] bool on_hosts() const { return !options.hosts.list.empty(); }
 };

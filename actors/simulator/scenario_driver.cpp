@@ -44,6 +44,7 @@ run_history run_in_one_process(const scenario& drawn, const saved_run& from,
   plug_ins own;
   own.resumed = from.last;
   own.ledger = ledger;
+  if (drawn.plug) drawn.plug(own, std::nullopt);
   auto run = prepare(drawn.options, std::move(own)).run;
   const auto recorder = std::make_shared<history_recorder>(run, drawn.message_crashes);
   auto& history = recorder->history();
@@ -148,7 +149,9 @@ bool run_with_faults(simulated_hosts& hosts, const scenario& drawn, history_reco
 }
 
 run_history run_on_simulated_hosts(const scenario& drawn) {
-  const auto layout = prepare(drawn.options).run;
+  plug_ins of_all;
+  if (drawn.plug) drawn.plug(of_all, std::nullopt);
+  const auto layout = prepare(drawn.options, of_all).run;
   history_recorder recorder(layout, drawn.message_crashes);
   std::map<std::size_t, std::shared_ptr<memory_ledger>> ledgers;  // they outlive the processes
   std::map<std::size_t, std::shared_ptr<survivor_log>> sums;
@@ -156,6 +159,7 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
   const auto plans = [&](std::size_t host, std::shared_ptr<const checkpoint> resumed) {
     plug_ins own;
     own.resumed = std::move(resumed);
+    if (drawn.plug) drawn.plug(own, host);
     own.ledger = ledgers.try_emplace(host, std::make_shared<memory_ledger>()).first->second;
     auto run = prepare(drawn.options, std::move(own)).run;
     run.home = std::make_shared<const residence>(drawn.options.hosts.list, host, run.graph->nodes(),

@@ -69,17 +69,23 @@ pending_file::~pending_file() {
   if (made_) ::unlink(pending_.c_str());
 }
 
-std::string pending_file::write_as_it_is(std::string_view content, int flags) {
+std::string pending_file::write_as_it_is(const pieces& content, int flags) {
   const bool waits = reader_ == reader::awaited;
   const int more = O_WRONLY | O_CLOEXEC | O_NOCTTY | (waits ? 0 : O_NONBLOCK);
   const descriptor file(place_.descriptor >= 0 ? ::fcntl(place_.descriptor, F_DUPFD_CLOEXEC, 0)
                                                : ::open(place_.path.c_str(), more | flags));
-  const bool written = file.open() && (waits ? write_fully(file.number(), content)
-                                             : write_patiently(file.number(), content));
+  const bool written =
+      file.open() && content([&](std::string_view piece) {
+        return waits ? write_fully(file.number(), piece) : write_patiently(file.number(), piece);
+      });
   return written && flush_file(file.number()) ? std::string() : why(named_, "cannot be written");
 }
 
 std::string pending_file::write(std::string_view content, std::optional<fs::perms> who) {
+  return write_pieces([content](const auto& take) { return take(content); }, who);
+}
+
+std::string pending_file::write_pieces(const pieces& content, std::optional<fs::perms> who) {
   if (place_.as_it_is) return write_as_it_is(content, 0);
   ::unlink(pending_.c_str());  // left by a process of the same number that was killed
   const int flags = O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC;
@@ -99,7 +105,9 @@ std::string pending_file::write(std::string_view content, std::optional<fs::perm
   made_ = true;
   ::flock(held_->number(), LOCK_EX | LOCK_NB);  // nobody takes it for abandoned
   if (!who) take_over_rights(place_.path, held_->number());
-  const bool written = write_fully(held_->number(), content) && ::fsync(held_->number()) == 0;
+  const bool written =
+      content([this](std::string_view piece) { return write_fully(held_->number(), piece); }) &&
+      ::fsync(held_->number()) == 0;
   return written ? std::string() : why(named_, "cannot be written");
 }
 

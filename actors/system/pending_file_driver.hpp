@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,6 +31,9 @@ class pending_file {
 
   /// `who`: who may read it; none: whoever could read the file before, or as is usual.
   std::string write(std::string_view content, std::optional<std::filesystem::perms> who = {});
+  /// Passes the content to its argument, piece by piece. Both return false, with errno, on failure.
+  using pieces = std::function<bool(const std::function<bool(std::string_view)>&)>;
+  std::string write_pieces(const pieces& content, std::optional<std::filesystem::perms> who = {});
   /// Takes the place of what has the name only where that is asked for.
   std::string publish(bool replace);
   /// Writes and publishes in one step.
@@ -39,7 +43,7 @@ class pending_file {
   [[nodiscard]] const output_place& place() const { return place_; }
 
  private:
-  std::string write_as_it_is(std::string_view content, int flags);
+  std::string write_as_it_is(const pieces& content, int flags);
 
   std::filesystem::path named_;
   reader reader_;

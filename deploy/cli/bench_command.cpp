@@ -284,6 +284,25 @@ void scaling_options(CLI::App& command, scaling_case& c) {
             "Simulated bandwidth of each member, in Mbit/s", 1, 1'000'000);
   add_count(command, "--latency-us", c.latency_microseconds,
             "Simulated one-way latency, in microseconds", 0, 10'000'000);
+  const std::vector<std::string> groups{"speed", "cores", "memory"};
+  command
+      .add_option("--group", c.groups,
+                  "Measure only this, of the transformer. Default: all, unless an option of the "
+                  "MLP is given")
+      ->type_name("NAME")
+      ->delimiter(',')
+      ->check(one_word_of(groups));
+  add_count(command, "--width", c.width,
+            "Width of the transformer, a multiple of 64. 1024 is gpt-large", 64, 4'096);
+  add_count(command, "--tokens", c.tokens, "Tokens in an example of the transformer", 2, 2'048);
+  add_count(command, "--micro-batches", c.micro_batches,
+            "Examples in a step of the transformer, each a micro-batch", 1, 1'024);
+  command.parse_complete_callback([&command, &c, groups] {
+    c.perceptron = c.groups.empty();
+    if (c.perceptron &&
+        command.count("--hidden") + command.count("--batch") + command.count("--local-steps") == 0)
+      c.groups = groups;
+  });
 }
 
 void knowledge_bench_options(CLI::App& command, knowledge_case& c) {

@@ -108,6 +108,8 @@ int describe_options(const swarm_options& options, const describe_arguments& a) 
   if (a.measure && !learned) return refuse("--measure: " + a.file + " has no model to train here");
   if (a.measure && forecast.known.run.reinforcement)
     return refuse("--measure times a step on examples, and " + a.file + " learns from reward");
+  if (a.measure && options.split.enabled())
+    return refuse("--measure times the whole model; `starling bench scaling` times stages");
   print_warnings(forecast.warnings);
   auto& run = forecast.known.run;
   if (options.privacy.enabled()) actors::open_privacy_account(run, own);
@@ -123,7 +125,7 @@ int describe_options(const swarm_options& options, const describe_arguments& a) 
     return std::cout ? exit_success : exit_failed;
   }
   std::string text;
-  if (run.reinforcement) {
+  if (run.reinforcement || options.split.enabled()) {
     text = summary_of(*learned) + '\n';
   } else if (learned) {
     forecast.known.data = {};  // a step loads them again

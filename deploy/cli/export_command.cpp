@@ -1,6 +1,7 @@
 #include <filesystem>
 #include <iostream>
 #include <memory>
+#include <sstream>
 #include <string>
 #include <system_error>
 
@@ -11,6 +12,7 @@
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/networks/pretrained/transformers_export.hpp"
+#include "optimizers/networks/pretrained/transformers_folder.hpp"
 #include "optimizers/registry.hpp"
 
 namespace starling::deploy {
@@ -19,12 +21,14 @@ namespace {
 
 struct export_arguments {
   std::string model;
+  std::vector<std::string> parts;
   std::string output;
   std::string site;
   std::string format = "onnx";
 };
 
 int write_onnx(const export_arguments& a) {
+  if (!a.parts.empty()) return refuse("--format: parts are joined as transformers or safetensors");
   if (const auto why = unwritable_file(a.output); !why.empty()) return refuse("-o: " + why);
   const auto model = load_model(a.model);
   if (!model) return refuse(model.error());
@@ -48,7 +52,61 @@ bool may_export_into(const std::filesystem::path& folder) {
   return optimizers::is_transformers_export(folder);
 }
 
+/// Python stages name their tensors as transformers does, and list the files that go with them.
+void join_files(const optimizers::stored_model& stored, bool for_transformers,
+                const optimizers::model_file_visitor& visit) {
+  auto notes = stored.metadata();
+  if (for_transformers && notes.contains("stack"))
+    return optimizers::for_each_transformers_file(stored, visit);
+  if (for_transformers && !notes.contains("files"))
+    throw std::runtime_error("it is no model of transformers; use --format safetensors");
+  optimizers::sharding how;
+  if (notes.contains("members")) how.bytes_max = optimizers::single_file_bytes_max;
+  std::istringstream names(notes.contains("files") ? notes["files"] : "");
+  for (std::string name; std::getline(names, name, '/');) {
+    const auto content = read_whole(stored.folder() / name);
+    if (!content) throw std::runtime_error(content.error());
+    visit(name, *content);
+    if (name == "adapter_config.json")
+      how = {"adapter_model", std::numeric_limits<std::size_t>::max()};
+  }
+  optimizers::for_each_shard(
+      stored.layout(), [&](const auto& block, auto into) { stored.read(block, into); }, notes, how,
+      visit);
+}
+
+int write_joined(const export_arguments& a) try {
+  if (!a.site.empty()) return refuse("--site: only an ONNX graph has unit factors built in");
+  const std::filesystem::path folder = a.output;
+  if (std::error_code unknown; is_directory(folder, unknown) && !is_empty(folder, unknown))
+    return refuse("-o: " + a.output + " holds files (accepted: a new or empty directory)");
+  std::vector<std::filesystem::path> paths{a.model};
+  paths.insert(paths.end(), a.parts.begin(), a.parts.end());
+  const optimizers::stored_model stored(paths);
+  if (stored.metadata().contains("embedder_hash"))
+    return refuse(a.model + ": it needs the embedder beside it; copy its run directory");
+  if (const auto why = actors::output_directory().claim(a.output); !why.empty())
+    return refuse("-o: " + why);
+  std::string problem;
+  join_files(stored, a.format == "transformers",
+             [&](const std::string& name, std::string_view content) {
+               if (!problem.empty()) return;
+               if (const auto written = write_whole(folder / name, content); !written)
+                 problem = written.error();
+             });
+  return problem.empty() ? exit_success : refuse(problem, exit_failed);
+} catch (const std::runtime_error& why) {
+  return refuse(why.what());
+}
+
 int write_transformers(const export_arguments& a) {
+  const auto first =
+      optimizers::read_safetensors_header(optimizers::model_files_in(a.model).front());
+  const bool is_in_parts =
+      first &&
+      (first->metadata.contains("files") ||
+       (first->metadata.contains("parts") && !optimizers::transformers_folder_of(a.model)));
+  if (is_in_parts || !a.parts.empty()) return write_joined(a);
   if (!a.site.empty()) return refuse("--site: a language model has no unit factors");
   const std::filesystem::path folder = a.output;
   if (!may_export_into(folder)) {
@@ -81,23 +139,28 @@ void add_export(CLI::App& program, int& status) {
                    "Run directory written by `starling run --report`, or its `model.safetensors`")
       ->required()
       ->type_name("");
-  command
-      ->add_option("-o,--output", a->output, "Output file, or output directory for `transformers`")
+  command->add_option("PARTS", a->parts, "Of a split model: the other hosts' run directories")
+      ->type_name("");
+  command->add_option("-o,--output", a->output, "Output file for `onnx`, otherwise a directory")
       ->required()
       ->type_name("OUT");
   command->add_option("--format", a->format, "Format to write")
       ->capture_default_str()
       ->type_name("FORMAT")
-      ->check(one_word_of({"onnx", "transformers"}));
+      ->check(one_word_of({"onnx", "transformers", "safetensors"}));
   command->add_option("--site", a->site, "Build the unit factors of this host into the graph")
       ->type_name("NAME");
   command->footer(
       "The graph uses ONNX opset 17. Its input, `inputs`, takes examples before unit factors and "
       "scaling. Its output is `probabilities` for classification or `value` for regression.\n"
       "`--format transformers` writes a model with the layers of GPT-2 as a Hugging Face folder, "
-      "with its tokenizer and with LoRA adapters merged.");
-  command->callback(
-      [a, &status] { status = a->format == "onnx" ? write_onnx(*a) : write_transformers(*a); });
+      "with its tokenizer and with LoRA adapters merged. `--format safetensors` joins the parts of "
+      "a split model as they are.");
+  command->callback([a, &status] {
+    status = a->format == "onnx"           ? write_onnx(*a)
+             : a->format == "transformers" ? write_transformers(*a)
+                                           : write_joined(*a);
+  });
 }
 
 }  // namespace starling::deploy

@@ -84,7 +84,7 @@ std::vector<key> library_keys() {
         learning_keys(), belief_keys(), suspicion_keys(), by_loss_keys(), server_keys(),
         exchange_keys(), if_present(added.privacy), if_present(added.secure_aggregation),
         adversary_keys(), link_keys(), operation_keys(), if_present(added.radio),
-        if_present(added.hosts), program_keys(), script_keys()}) {
+        if_present(added.hosts), program_keys(), script_keys(), split_keys()}) {
     std::ranges::move(more, std::back_inserter(all));
   }
   return all;
@@ -140,7 +140,8 @@ std::vector<section> library_sections() {
       section{"radio.mqtt", "How a gateway logs in to the MQTT broker of its agents."},
       section{"hosts", "The processes of a distributed swarm. `starling node` starts one host."},
       section{"program", "A federated program, which runs instead of a training."},
-      section{"script", "A training script in Python, which runs once for each node."}};
+      section{"script", "A training script in Python, which runs once for each node."},
+      section{"split", "A transformer that is split over several nodes."}};
 }
 
 /// As `tables`.

@@ -143,6 +143,7 @@ std::vector<key> radio_keys();
 std::vector<key> host_keys();
 std::vector<key> program_keys();
 std::vector<key> script_keys();
+std::vector<key> split_keys();
 
 // How the table is written.
 

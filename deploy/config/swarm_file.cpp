@@ -263,6 +263,9 @@ messages::result<swarm_file, config_error> read_swarm_document(
   if (!wrong && !overrides.empty()) wrong = apply_overrides(all, overrides, file);
   if (wrong) return messages::failure{*wrong};
   file.options.privacy.mentioned = privacy_mention(file);
+  if (file.options.split.enabled() && !file.positions.contains("topology.kind") &&
+      !file.positions.contains("topology"))
+    file.options.topology = topology::mesh{};
   file.options.rounds.quorum_given = file.positions.contains("rounds.quorum");
   file.options.rounds.deadline_given = file.positions.contains("rounds.deadline");
   file.options.script.steps_given = file.positions.contains("strategy.local_steps");
@@ -298,10 +301,11 @@ std::vector<const key*> keys_to_write(const swarm_options& options) {
   // Written out, the default deadline would no longer wait for a program that is working.
   const bool waits =
       (std::holds_alternative<strategy::process>(options.strategy) || options.script.enabled() ||
-       strategy::as<strategy::reinforcement>(options.strategy)) &&
+       options.split.enabled() || strategy::as<strategy::reinforcement>(options.strategy)) &&
       !options.rounds.deadline_given && options.rounds.deadline == round_options{}.deadline;
   for (const key& one : keys()) {
     const bool is_unused = one.section == "script"   ? !options.script.enabled()
+                           : one.section == "split"  ? !options.split.enabled()
                            : one.path == "data.name" ? options.data_name.empty()
                                                      : waits && one.path == "rounds.deadline";
     if (!is_unused) all.push_back(&one);
@@ -315,7 +319,8 @@ bool is_better_unset(const key& one, const swarm_options& options) {
   if (one.path == "rounds.deadline")
     return !rounds.deadline_given && rounds.deadline == round_options{}.deadline;
   if (one.path == "strategy.local_steps")
-    return options.script.enabled() && !options.script.steps_given && holds_default(one, options);
+    return options.script.enabled() && !options.split.enabled() && !options.script.steps_given &&
+           holds_default(one, options);
   if (one.path != "rounds.quorum" || !rounds.spares_silent_senders()) return false;
   const auto& how = options.aggregation;
   return aggregation::byzantine_max(how, options.nodes) > 0 || !how.changes.empty();

@@ -265,7 +265,9 @@ value<R> record(std::vector<record_part<R>> parts, std::function<std::string(con
   const auto write = [=](const R& x) {
     std::string text = "{";
     for (const auto& p : parts) {
-      text += (text.size() > 1 ? ", " : "") + p.described.name + ": " + p.write(x);
+      const auto written = p.write(x);
+      if (written.empty()) continue;  // so that hashes of earlier releases stay the same
+      text += (text.size() > 1 ? ", " : "") + p.described.name + ": " + written;
     }
     return text + '}';
   };

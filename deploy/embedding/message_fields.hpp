@@ -44,7 +44,9 @@ STARLING_FIELDS(run_result, name, seed, nodes, rounds, stopped_by, detail, best_
                 audit_left_out, guarantee_lost_in, reputation, model, between_hosts, claims_checked,
                 personal, agents, host, groups, bytes_encoded, privacy, secure_aggregation, program,
                 reinforcement, replay, run_id, warnings, rule, model_scope, agreed, sites,
-                diagnosis, verdicts_by_peer, examples, causes, failure, swarm_model, sums)
+                diagnosis, verdicts_by_peer, examples, causes, failure, swarm_model, sums, stages)
+STARLING_FIELDS(stage_summary, node, pipeline, part, first_block, blocks, parameters, micro_batches,
+                rounds_skipped, busy_seconds, idle_seconds, part_hash)
 STARLING_FIELDS(summed_array, shape, values)
 STARLING_FIELDS(agreed_model, parameters, hash, loss, accuracy, hosts)
 STARLING_FIELDS(attribution, cause, subject)

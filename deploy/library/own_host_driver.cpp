@@ -307,6 +307,31 @@ messages::result<agreed_host, host_error> agree_as_host(
         "data.path names the same data for all hosts (accepted: a table or a folder of "
         "pictures with {host} in its path, of which each host has its own)");
   }
+  optimizers::data_split examples;
+  auto met =
+      meet_as_host(flags, options, on_news, on_waiting,
+                   [&](const auto& shared, const auto& settings) -> notice_exchanger::result_type {
+                     auto agreed = actors::agree_on_data(shared, settings, flags.data, interrupt);
+                     if (!agreed) {
+                       const auto& [why, alone, cause] = agreed.error();
+                       return messages::failure{host_error{{}, alone ? "" : "data", why, cause}};
+                     }
+                     examples = std::move(agreed->examples);
+                     return std::move(agreed->notices);
+                   });
+  if (met) met->examples = std::move(examples);
+  return met;
+}
+
+void throw_host_error(const host_error& wrong) {
+  if (wrong.flag.empty() && wrong.key.empty())
+    throw attributed_error<std::runtime_error>(wrong.cause, wrong.why);
+  throw invalid_swarm(wrong.flag.empty() ? wrong.key : wrong.flag, wrong.why, wrong.cause);
+}
+
+messages::result<agreed_host, host_error> meet_as_host(
+    const host_flags& flags, const swarm_options& options, const news_listener& on_news,
+    const std::function<void(const actors::plan&)>& on_waiting, const notice_exchanger& exchange) {
   auto place = actors::plan_without_data(options);
   auto settings = own_host(flags, place, on_news);
   if (!settings) return messages::failure{settings.error()};
@@ -315,15 +340,12 @@ messages::result<agreed_host, host_error> agree_as_host(
   out.home = place.home;
   out.between_hosts = place.between_hosts;
   const auto shared = std::make_shared<const actors::plan>(std::move(place));
-  auto agreed = actors::agree_on_data(shared, **settings, flags.data, interrupt);
-  if (!agreed) {
-    const auto& [why, alone, cause] = agreed.error();
-    return messages::failure{host_error{{}, alone ? "" : "data", why, cause}};
-  }
+  auto notices = exchange(shared, **settings);
+  if (!notices) return messages::failure{notices.error()};
   forget_connections(*out.between_hosts);
-  out.examples = std::move(agreed->examples);
+
   auto told = std::make_shared<actors::host_settings>(**settings);
-  told->notices = std::move(agreed->notices);
+  told->notices = *std::move(notices);
   for (std::size_t i = 0; i < options.hosts.list.size(); ++i) {
     const bool heard = std::ranges::count(told->notices->all, i, &messages::notice::host) > 0;
     if (options.hosts.list[i].is_site() && !heard) told->absent.push_back(i);

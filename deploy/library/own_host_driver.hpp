@@ -11,6 +11,7 @@
 #include "actors/network/host_data_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "messages/types/result.hpp"
+#include "messages/vocabulary/host_messages.hpp"
 
 namespace starling::deploy {
 
@@ -37,6 +38,19 @@ struct agreed_host {
 
   void move_into(actors::plan& run) const;
 };
+
+/// Exchanges notices with the other hosts, and returns them.
+using notice_exchanger =
+    std::function<messages::result<std::shared_ptr<const messages::notices>, host_error>(
+        const std::shared_ptr<const actors::plan>&, const actors::host_settings&)>;
+
+/// As `agree_as_host`, on whatever `exchange` tells. The result has no examples.
+messages::result<agreed_host, host_error> meet_as_host(
+    const host_flags& flags, const swarm_options& options, const news_listener& on_news,
+    const std::function<void(const actors::plan&)>& on_waiting, const notice_exchanger& exchange);
+
+/// Throws invalid_swarm, or runtime_error where the others did not come.
+[[noreturn]] void throw_host_error(const host_error& wrong);
 
 /// Blocks until all hosts have spoken. Throws: invalid_swarm, as `prepare` does.
 messages::result<agreed_host, host_error> agree_as_host(

@@ -291,6 +291,17 @@ swarm_builder& swarm_builder::hosts(hosts_options value) & {
   return *this;
 }
 
+swarm_builder& swarm_builder::split(split_options value) & {
+  options_.split = std::move(value);
+  if (options_.split.enabled() && options_.topology.index() == swarm_options().topology.index())
+    options_.topology = starling::topology::mesh{};
+  return *this;
+}
+
+swarm_builder swarm_builder::split(split_options value) && {
+  return std::move(split(std::move(value)));
+}
+
 swarm swarm_builder::build() const {
   deploy::check_bounds(options_);
   if (options_.program.enabled()) return {options_, own_, links_};  // its run checks the rest

@@ -117,6 +117,8 @@ class swarm_builder {
   swarm_builder& privacy(privacy_options value) &;
   /// Compliance tooling: `compliance({.encrypt = true, .key = "files.key"})`.
   swarm_builder& compliance(compliance_options value) &;
+  /// Splits a transformer over the nodes: `split({.parts = 4})`. The topology becomes a mesh.
+  swarm_builder& split(split_options value) &;
 
   swarm_builder name(std::string value) &&;
   swarm_builder nodes(std::size_t count) &&;
@@ -144,6 +146,7 @@ class swarm_builder {
   swarm_builder hosts(hosts_options value) &&;
   swarm_builder privacy(privacy_options value) &&;
   swarm_builder compliance(compliance_options value) &&;
+  swarm_builder split(split_options value) &&;
 
   /// Throws: invalid_swarm when topology, rule and numbers do not fit each other.
   [[nodiscard]] swarm build() const;

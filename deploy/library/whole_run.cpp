@@ -7,10 +7,12 @@
 #include <vector>
 
 #include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/save_schedule.hpp"
 #include "actors/core/compatibility/table.hpp"
 #include "actors/core/compatibility/unusual_values.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "actors/core/reports/split_run.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/client_exchange.hpp"
 #include "actors/core/topology/draw.hpp"
@@ -49,6 +51,7 @@ checkpoint_store usable_store(const swarm_options& options) {
   if (!store) {
     throw invalid_swarm(by_passphrase ? "checkpoint.passphrase" : "checkpoint.key", store.error());
   }
+  store->stream_states(options);
   return *std::move(store);
 }
 
@@ -150,6 +153,8 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     if (!why.empty()) throw invalid_swarm("checkpoint.path", why);
     if (options_.program.enabled() || own.program) {
       prepare_program(std::move(own));
+    } else if (options_.split.enabled()) {
+      prepare_split(std::move(own));
     } else {
       prepare_training(std::move(own));
     }
@@ -290,8 +295,11 @@ void whole_run::review_training(actors::run_settings& settings) {
 }
 
 void whole_run::write_checkpoints(actors::run_settings& settings) {
-  settings.on_checkpoint = [this](const actors::checkpoint& c) {
+  if (!settings.virtual_time || actors::in_lockstep(options_))
+    ready_.run.state_files = checkpoints_.state_files();
+  settings.on_checkpoint = [this, split = ready_.run.split](const actors::checkpoint& c) {
     const auto why = checkpoints_.write(c);
+    if (split && why.empty()) split->checkpoint_written(c.round);
     for (const auto& service : services_) service->checkpoint_tried(why.empty());
     tell(run_news::kind::problem, news_.tried(c.round, why), {run_cause::write_failed});
   };
@@ -330,7 +338,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
         tell(run_news::kind::warning, text, {run_cause::code_warning});
       });
   };
-  if (ready_.run.graph->kind() == "mesh") {
+  if (ready_.run.graph->kind() == "mesh" && !ready_.run.split) {
     if (const auto& home = ready_.run.home) {
       ready_.run.presence = std::make_shared<actors::host_presence>(home->hosts());
     }

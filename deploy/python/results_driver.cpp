@@ -8,6 +8,7 @@
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/report/held_out/held_out_json.hpp"
 #include "deploy/report/members/record_json.hpp"
+#include "deploy/report/members/stages.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/run_json.hpp"
 
@@ -90,7 +91,7 @@ object dict_of(const run_result& r) {
     out.set("program", object::import("json").attribute("loads")(deploy::to_json(r)).at("program"));
   }
   for (const auto& member : {deploy::sites_member(r.sites), deploy::personal_member(r.personal),
-                             deploy::sums_member(r.sums)}) {
+                             deploy::sums_member(r.sums), deploy::stages_member(r.stages)}) {
     if (!member.empty())
       out.attribute("update")(
           object::import("json").attribute("loads")('{' + member.substr(1) + '}'));

@@ -10,6 +10,7 @@
 #include "deploy/report/held_out/held_out_figure.hpp"
 #include "deploy/report/members/counted_figure.hpp"
 #include "deploy/report/members/record_json.hpp"
+#include "deploy/report/members/stages.hpp"
 #include "deploy/report/page/audit_table.hpp"
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/page_assets.hpp"
@@ -165,7 +166,7 @@ std::string figures_of(const report_input& input) {
   const run_result& r = input.result;
   if (r.reinforcement) return reinforcement_figures(r) + counted_figure(r, seat_names(input));
   if (!looked_for_least(input))
-    return learning_figures(r) + counted_figure(r, seat_names(input)) +
+    return learning_figures(r) + stages_figure(r.stages) + counted_figure(r, seat_names(input)) +
            held_out_figure(r.held_out.get()) + personal_figure(r.personal) + sites_figure(r.sites);
   const bool classified = any(r, [](const auto& x) { return x.accuracy; });
   return convergence_figure(input) + path_figure(input) + tour_figure(input) + diversity_figure(r) +
@@ -194,7 +195,10 @@ std::string footer(const report_input& input) {
       "<footer>Beside this page: <code>run.json</code>, <code>rounds.csv</code>, "
       "<code>audit.jsonl</code>, <code>swarm.yaml</code>, "
       "<code>topology.json</code>, ";
-  out += looked_for_least(input) ? "<code>objective.json</code>" : "<code>model.safetensors</code>";
+  out += looked_for_least(input) ? "<code>objective.json</code>"
+         : !input.result.stages.empty() && input.result.model.empty()
+             ? "<code>part-N.safetensors</code>"
+             : "<code>model.safetensors</code>";
   return out + ".</footer>";
 }
 

@@ -6,6 +6,7 @@
 
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/text_table.hpp"
+#include "deploy/report/members/stages.hpp"
 #include "optimizers/core/machine/memory.hpp"
 
 namespace starling::deploy {
@@ -21,6 +22,19 @@ std::vector<std::string> memory_row(const std::string& process,
   return row;
 }
 
+std::string cut_table(const actors::memory_forecast& forecast) {
+  std::vector<std::vector<std::string>> rows{{"part", "blocks", "memory", "idle"}};
+  for (const auto& one : forecast.stages) {
+    const auto part = rows.size() - 1;
+    rows.push_back({std::to_string(part), blocks_text(part, one.first_block, one.blocks),
+                    optimizers::byte_size_text(one.bytes), fixed(100 * one.idle_share, 0) + " %"});
+  }
+  return text_table(rows) +
+         "estimated for equally fast hosts; a run between hosts measures their speeds\nnot "
+         "counted: the text, and " +
+         optimizers::byte_size_text(forecast.one_process.program) + " for each process\n";
+}
+
 nlohmann::ordered_json memory_object(const actors::memory_estimate& memory) {
   nlohmann::ordered_json object{{"peak", memory.peak()}, {"at_least", memory.certain}};
   for (const auto& part : memory.parts()) object[std::string(part.name)] = part.bytes;
@@ -30,6 +44,7 @@ nlohmann::ordered_json memory_object(const actors::memory_estimate& memory) {
 }  // namespace
 
 std::string memory_text(const actors::memory_forecast& forecast) {
+  if (!forecast.stages.empty()) return cut_table(forecast);
   std::vector<std::vector<std::string>> rows{{"memory", "peak"}};
   for (const auto& part : forecast.one_process.parts()) rows.front().emplace_back(part.name);
   rows.push_back(memory_row("one process", forecast.one_process));
@@ -55,6 +70,11 @@ std::string memory_json(const actors::memory_forecast& forecast) {
   for (std::size_t i = 0; i < forecast.hosts.size(); ++i) {
     all["hosts"][forecast.known.run.options.hosts.list[i].name] = memory_object(forecast.hosts[i]);
   }
+  for (const auto& one : forecast.stages)
+    all["stages"].push_back({{"first_block", one.first_block},
+                             {"blocks", one.blocks},
+                             {"bytes", one.bytes},
+                             {"idle_share", one.idle_share}});
   return all.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 

@@ -14,6 +14,7 @@
 #include "deploy/report/verify_run.hpp"
 #include "messages/security/files/encrypted_input.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/core/model_files/sharded_model.hpp"
 
 namespace starling::deploy {
 
@@ -39,6 +40,19 @@ std::string model_file(const report_input& input, const messages::tensor& model,
                        const std::string& hash, std::map<std::string, std::string> notes) {
   notes.insert({{"format", "starling"}, {"name", input.result.name}, {"model_hash", hash}});
   return optimizers::to_safetensors(model.values(), input.layout, notes);
+}
+
+void visit_model(const report_input& input, const run_file_visitor& visit) {
+  const auto& result = input.result;
+  if (result.model.bytes().size() <= optimizers::single_file_bytes_max || input.layout.empty())
+    return visit("model.safetensors",
+                 model_file(input, result.model, result.model_hash, input.inputs));
+  auto notes = input.inputs;
+  notes.insert({{"format", "starling"}, {"name", result.name}, {"model_hash", result.model_hash}});
+  const auto read = [&](const optimizers::parameter_block& block, std::span<float> into) {
+    std::ranges::copy(result.model.values().subspan(block.offset, into.size()), into.begin());
+  };
+  optimizers::for_each_shard(input.layout, read, std::move(notes), {}, visit);
 }
 
 /// Why `text`, read from `path`, does not fit; nothing where it is taken over.
@@ -75,8 +89,7 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
   visit("run.json", to_json(input.result, input.diagnosis));
   if (!input.result.model.empty() && !is_point(input.result) &&
       !input.beside_model.contains("model.safetensors")) {
-    visit("model.safetensors",
-          model_file(input, input.result.model, input.result.model_hash, input.inputs));
+    visit_model(input, visit);
   }
   if (const auto& agreed = input.result.swarm_model;
       agreed && !agreed->parameters.empty() && !input.beside_model.contains(swarm_model_file)) {

@@ -11,6 +11,7 @@
 #include "deploy/report/held_out/held_out_json.hpp"
 #include "deploy/report/members/counted_json.hpp"
 #include "deploy/report/members/record_json.hpp"
+#include "deploy/report/members/stages.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/reinforcement/reinforcement_json.hpp"
 
@@ -358,7 +359,7 @@ std::string to_json(const run_result& result, std::string_view diagnosis) {
     by_peer(",\n  \"verdicts_by_peer\": {", result.verdicts_by_peer, any_refused, by_reason);
   text += counted_members(result.counted) + held_out_member(result.held_out.get()) +
           personal_member(result.personal) + sites_member(result.sites) + sums_member(result.sums) +
-          reinforcement_member(result);
+          reinforcement_member(result) + stages_member(result.stages);
   if (!result.reputation.empty()) {
     append_lines(text, ",\n  \"reputation\": {", result.reputation, "}", [&](const auto& entry) {
       text += '"' + std::to_string(entry.first.value) +
@@ -412,6 +413,7 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
   if (root.is_object() && !complaint) complaint = read_privacy(root, out.privacy);
   if (root.is_object() && !complaint) complaint = read_reinforcement(root, out);
   if (root.is_object() && !complaint) complaint = read_record(root, out);
+  if (root.is_object() && !complaint) complaint = read_stages(root, out.stages);
   for (auto& round : out.per_round) round.seeded_noise = out.privacy && out.privacy->seeded;
   if (complaint) return failure{*complaint};
   return out;

@@ -9,6 +9,7 @@
 #include "messages/vocabulary/program_messages.hpp"
 #include "messages/vocabulary/range_messages.hpp"
 #include "messages/vocabulary/shard_messages.hpp"
+#include "messages/vocabulary/stage_messages.hpp"
 #include "messages/vocabulary/vote_messages.hpp"
 
 namespace starling::messages {
@@ -71,10 +72,11 @@ struct hand_over {
 };
 
 /// All that members say to each other.
-using content = std::variant<heartbeat, model_update, start_round, request_update, model_snapshot,
-                             hand_over, candidacy, vote, commit, pledge, model_request, range_list,
-                             range_request, update_range, shard_list, update_shard, shard_result,
-                             shard_result_hash, shard_request, bucket_packet, program_packet>;
+using content =
+    std::variant<heartbeat, model_update, start_round, request_update, model_snapshot, hand_over,
+                 candidacy, vote, commit, pledge, model_request, range_list, range_request,
+                 update_range, shard_list, update_shard, shard_result, shard_result_hash,
+                 shard_request, bucket_packet, program_packet, stage_packet, stage_status>;
 
 /// What a link carries.
 struct letter {

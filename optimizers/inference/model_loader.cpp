@@ -15,6 +15,7 @@
 #include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/core/model_files/own_model.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/core/model_files/stored_parameters.hpp"
 #include "optimizers/core/models/catalogue.hpp"
 #include "optimizers/core/models/mlp.hpp"
@@ -82,6 +83,14 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   const bool folder = std::filesystem::is_directory(path, error);
   const auto file_name = folder ? path / "model.safetensors" : path;
   name = file_name.string();
+  if (const auto first = model_files_in(path).front(); first != file_name) {
+    name = first.string();
+    try {
+      return stored_model({path}).read_all();
+    } catch (const std::runtime_error& why) {
+      return failure{std::string(why.what())};
+    }
+  }
   if (folder && !std::filesystem::exists(file_name, error)) {
     return failure{path.string() +
                    ": holds no model.safetensors, as starling run --report leaves where a model is "
@@ -105,6 +114,8 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
                    (has_safetensors_header(*bytes) ? ": " : ": is not a safetensors file: ") +
                    file.error()};
   }
+  if (file->metadata.contains("parts"))
+    return failure{name + ": it is one part of a model; name a folder with all of them"};
   if (const auto agreed = path / "swarm_model.safetensors";
       folder && std::filesystem::exists(agreed, error)) {
     const auto other = read_model_file(agreed, name);

@@ -82,6 +82,14 @@ double network::gradient(std::span<const float> parameters, const batch& example
   return backpropagate(parameters, examples, {.seed = seed_of(parameters, examples)}, gradient);
 }
 
+std::optional<double> network::gradient_in_pieces(std::span<const float> parameters,
+                                                  const batch& examples, std::span<float> whole,
+                                                  const gradient_sink& sink) const {
+  if (!layers_.feeds_sink()) return std::nullopt;
+  return backpropagate(parameters, examples, {.seed = seed_of(parameters, examples), .sink = &sink},
+                       whole);
+}
+
 bool network::add_clipped(std::span<const float> parameters, const batch& examples,
                           const clipping& how, std::span<float> sum) const {
   STARLING_ASSERT(how.seeds.size() == examples.size(), "each example needs a seed");
@@ -134,7 +142,7 @@ double network::backpropagate(std::span<const float> parameters, const batch& ex
   if (layers_.storage().halves == kernels::half_format::fp16) {
     backward_scaled(s, said, gradient);
   } else {
-    layers_.backward(s, {said.data(), nullptr, gradient.data(), how.per_example});
+    layers_.backward(s, {said.data(), nullptr, gradient.data(), how.per_example, how.sink});
   }
   return sums.loss / static_cast<double>(answers);
 }

@@ -27,6 +27,10 @@ class network final : public model, public predictor {
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
   double gradient(std::span<const float> parameters, const batch& examples,
                   std::span<float> gradient) const override;
+  [[nodiscard]] std::optional<double> gradient_in_pieces(std::span<const float> parameters,
+                                                         const batch& examples,
+                                                         std::span<float> whole,
+                                                         const gradient_sink& sink) const override;
   [[nodiscard]] bool add_clipped(std::span<const float> parameters, const batch& examples,
                                  const clipping& how, std::span<float> sum) const override;
   [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
@@ -52,6 +56,7 @@ class network final : public model, public predictor {
     std::uint64_t seed = 1;                        ///< See `layer::step`.
     const std::uint64_t* example_seeds = nullptr;  ///< See `layer::step`.
     example_gradients* per_example = nullptr;      ///< See `layer::step_back`.
+    const gradient_sink* sink = nullptr;
   };
   /// Adds the gradient of the mean loss, or records that of each example. Returns the mean loss.
   double backpropagate(std::span<const float> parameters, const batch& examples, const pass& how,

@@ -166,7 +166,9 @@ TEST_CASE("a letter crosses CAF's serializer with whichever content it has") {
       shard_result_hash{{17}, 6, {of(9).value}},
       shard_request{{18}, 7, shard_part::result},
       bucket_packet{{19}, 2, {1, 255}, awkward_tensor()},
-      program_packet{{20}, 3, 2, shared_bytes(of(10).bytes())}};
+      program_packet{{20}, 3, 2, shared_bytes(of(10).bytes())},
+      stage_packet{{21}, true, 2, 3, stage_packet::norm, 4, 5, 6, 0.5, 0.25, 7, awkward_tensor()},
+      stage_status{{22}, true, 2, 3, 4, true, false, 5, 6, 7, {{{8}, 9}}}};
   REQUIRE(all.size() == std::variant_size_v<content>);
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto got = round_trip(letter{{7}, {8}, all[i]});

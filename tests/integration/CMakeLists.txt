@@ -24,6 +24,8 @@ if(TARGET starling)
     layers_test.py ${program} GROUP slow)
   starling_script_test("integration: a pretrained model is fine-tuned, resumed and exported"
     pretrained_test.py ${program} ${source} TIMEOUT 300)
+  starling_script_test("integration: a split model survives its hosts, and is joined"
+    split_test.py ${program} ${source} TIMEOUT 600)
   starling_script_test("integration: memory is estimated, checked and requested"
     memory_estimate_test.py ${program} TIMEOUT 300 GROUP slow)
   starling_script_test("integration: federated methods work between hosts"

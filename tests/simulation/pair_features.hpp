@@ -29,6 +29,9 @@ inline const std::vector<feature> features_with_plug_ins{
      "data.path=tests/conformance/gpt2/text.txt; data.length=2",
      // "layers.0." would be all of this model; pair_parameters.hpp tries these two keys with it.
      "strategy.personal=[]; strategy.trainable=[]"},
+    {"split", "split.parts=2",
+     "swarm.nodes=14; model.kind=pretrained; model.folder=tests/conformance/gpt2/model; "
+     "data.kind=text; data.path=tests/conformance/gpt2/text.txt; data.length=2"},
     {"agents", "radio.agents=[{name: lamp, port: native}]; radio.speed=100", "model.hidden=relu",
      effect::report},
 };

@@ -75,6 +75,10 @@ inline const std::vector<parameters> all_parameters{
     {"model.kind=pretrained; model.folder=tests/conformance/gpt2/model; data.kind=text; "
      "data.path=tests/conformance/gpt2/text.txt; data.length=2",
      "model.lora=2; strategy.personal=[bias]; strategy.trainable=[bias]"},
+    {"split.parts=2; swarm.nodes=2; model.kind=pretrained; "
+     "model.folder=tests/conformance/gpt2/model; data.kind=text; "
+     "data.path=tests/conformance/gpt2/text.txt; data.length=2",
+     "split.compression=fp16"},
     {"data.partition.kind=labels_per_node", "data.partition.labels=3"},
     {"data.partition.kind=resampled", "data.partition.examples=9; data.partition.classes=2"},
     {"strategy.kind=adam", "strategy.beta1=0.5; strategy.beta2=0.5; strategy.epsilon=0.1"},
@@ -192,6 +196,7 @@ inline const std::vector<other_keys> keys_not_tried{
     {"they need a script; tests/python pairs scripts with the other features",
      "script.file script.python script.ranks script.data script.config script.answer_within "
      "script.adapters_only script.train data.name"},
+    {"the cut must not change the result; split_run_test.cpp checks that", "split.blocks"},
     {"it needs large running statistics; bucket_words_test.cpp tries it",
      "secure_aggregation.wide_statistics"},
     {"they describe radios", "radio.region radio.megahertz radio.key radio.images"},

@@ -20,6 +20,7 @@
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/simulator/feature_settings.hpp"
+#include "actors/simulator/pipelines/watched_stages.hpp"
 #include "deploy/config/combinations.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/simulate/small_swarm_reader.hpp"
@@ -98,6 +99,9 @@ inline actors::plug_ins plug_ins_of(const swarm_options& o, const settings& all)
   actors::plug_ins own;
   const std::string clients = all.contains("clients") ? all.at("clients") : "";
   own.external_clients = !clients.empty();
+  if (o.split.enabled())
+    own.split = std::make_shared<actors::split_inputs>(
+        actors::split_inputs{.store = actors::stage_store_in_memory()});
   if (clients == "on_model") {
     own.learner = [](const optimizers::learning_task& task, const auto& learner) {
       return std::make_unique<client>(learner.node, task.start, 0.0F, false);

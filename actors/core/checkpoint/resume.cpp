@@ -25,7 +25,7 @@ namespace {
 
 /// Restores a node's strategy on trial; returns what follows it: the memory of a liar's attack.
 std::vector<double> restore_on_trial(const plan& run, node_id node) {
-  optimizers::state s(run.resumed->states[node.value]);
+  optimizers::state s(run.resumed->states[node.value], run.resumed->rest_of(node.value));
   round_number adopted;
   s.exchange(adopted);
   run.strategies(node)->exchange(s);
@@ -87,7 +87,7 @@ void check_checkpoint_shape(const plan& run) {
   }
   const auto nodes = std::span(from.states).first(run.options.nodes);
   const auto first = std::ranges::find_if(nodes, [](const auto& n) { return !n.empty(); });
-  if (first == nodes.end()) return;
+  if (first == nodes.end() || run.split) return;
   restore_on_trial(run, node_id{static_cast<std::uint32_t>(first - nodes.begin())});
 }
 

@@ -13,7 +13,7 @@ void saved_states::resume(const checkpoint& from) {
   last_ = from.round;
   if (every_ == 0) return;
   for (std::uint32_t i = 0; i < from.states.size(); ++i) {
-    saved one{from.round, from.states[i], {}, {}, true};
+    saved one{from.round, from.states[i], {}, {}, true, from.rest_of(i)};
     if (!from.memories.empty()) one.memory = from.memories[i];
     if (!from.extras.empty()) one.extras = from.extras[i];
     if (one.state.empty() && one.memory.empty()) continue;
@@ -23,7 +23,8 @@ void saved_states::resume(const checkpoint& from) {
 
 void saved_states::add(const member_report& report) {
   if (every_ == 0 || (report.state.empty() && report.memory.empty())) return;
-  keep(report.member, {report.round, report.state, report.memory, report.extras});
+  keep(report.member,
+       {report.round, report.state, report.memory, report.extras, false, report.state_rest});
 }
 
 /// A state replaces those for the same checkpoint, and those of later rounds: its member went back.
@@ -51,6 +52,7 @@ checkpoint saved_states::assemble(round_number round) {
     saved& last = *own.erase(own.begin(), std::prev(ahead));
     last.assembled = true;
     out.states[member.value] = last.state;
+    if (last.state_rest) out.state_rests[member.value] = last.state_rest;
     out.extras[member.value] = last.extras;
     if (last.memory.empty()) continue;
     out.memories.resize(members_);

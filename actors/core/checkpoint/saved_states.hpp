@@ -37,6 +37,7 @@ class saved_states {
     messages::round_number round;
     std::vector<std::byte> state, memory, extras;
     bool assembled = false;  ///< It is in a checkpoint.
+    std::shared_ptr<optimizers::state_file> state_rest{};
 
     static auto saved_fields(auto& self) {
       return std::tie(self.round, self.state, self.memory, self.extras);

@@ -12,7 +12,7 @@ bool has_one_model(const plan& run) {
     return false;
   };
   return (run.graph->aggregators() > 0 || run.graph->kind() == "mesh") && !run.best_wins() &&
-         !std::visit(keeps_layers, run.options.strategy);
+         !run.split && !std::visit(keeps_layers, run.options.strategy);
 }
 
 bool may_stop_early(const round_options& rounds) {
@@ -29,7 +29,7 @@ std::string run_id_of(const std::string& settings, const std::string& nonce) {
 
 std::string rule_text(const plan& run, messages::round_number round) {
   const auto rule = run.live.rules->at(round);
-  const auto f = rule->defends ? rule->byzantine(run.graph->nodes()) : 0;
+  const auto f = rule->defends ? rule->byzantine(run.graph->nodes() / run.options.split.parts) : 0;
   return f == 0 ? rule->name : rule->name + ", byzantine " + std::to_string(f);
 }
 

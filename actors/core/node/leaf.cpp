@@ -199,7 +199,7 @@ void leaf::write_down(effects& out) {
   r.member = id_;
   r.round = number_;
   r.what = member_report::kind::written;
-  r.state = checkpoint_state();
+  save_state(r);
   r.extras = write_extras({number_, {}}, {});
   out.reports.push_back(std::move(r));
 }

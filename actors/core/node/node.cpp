@@ -220,6 +220,8 @@ void node::close(time_point now, effects& out) {
   auto decided = idle ? jury::verdict{} : jury_->decide(heard, number_, present, round_.spoilt());
   if (auto& combined = decided.combined) {
     combined->parameters = jury_->next_model(present, std::move(combined->parameters), number_);
+    if (heard.size() == 1 && combined->parameters == mine_.parameters)
+      combined->parameters = mine_.parameters;  // one copy instead of two
   }
   if (voting_) return put_to_vote(std::move(decided), heard, arrived, now, out);
   end_round(std::move(decided), arrived, out);
@@ -241,7 +243,8 @@ void node::end_round(jury::verdict decided, std::size_t accepted, effects& out) 
 
 /// Once every node has sent its update of this round, none will ask for anything of the last.
 void node::release_previous_round() {
-  if (!plan_->home && !sharded()) return;  // within a process it is shared, and costs little
+  // Within a process it is shared, and costs little.
+  if (!plan_->home && !sharded() && plan_->options.nodes > 1) return;
   if (asynchronous() || round_.answered() < plan_->options.nodes) return;
   previous_.parameters = {};
   if (shards_) shards_->release_result();

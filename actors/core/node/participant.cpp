@@ -80,7 +80,7 @@ bool participant::begin_work(time_point now, effects& out) {
 }
 
 std::shared_ptr<remote_worker> participant::worker() const {
-  if (!has_firmware()) return plan_->external ? plan_->external->worker_of(id_) : nullptr;
+  if (!has_firmware()) return plan_->external ? plan_->external->worker_of(id_) : plan_->worker;
   const auto& board = plan_->agents[id_.value];
   return {board, modules().as_worker(board.get())};
 }

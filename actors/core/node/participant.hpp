@@ -98,7 +98,7 @@ class participant {
   /// model is.
   [[nodiscard]] member_report made_report(member_report::kind what);
   /// A liar's ends with what its attack has learned.
-  [[nodiscard]] std::vector<std::byte> checkpoint_state() const;
+  void save_state(member_report& into) const;
 
   /// How long to listen before making do with little.
   [[nodiscard]] messages::duration patience() const;

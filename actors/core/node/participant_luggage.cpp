@@ -27,12 +27,15 @@ std::vector<std::byte> participant::strategy_state() const {
   return strategy_->exchange(s) ? s.written() : std::vector<std::byte>();
 }
 
-std::vector<std::byte> participant::checkpoint_state() const {
-  auto written = written_state();
-  const auto learned = attack_ ? attack_->memory() : std::vector<double>();
-  const auto bytes = std::as_bytes(std::span(learned));
-  written.insert(written.end(), bytes.begin(), bytes.end());
-  return written;
+void participant::save_state(member_report& into) const {
+  auto s = optimizers::state::streamed(plan_->state_files);
+  auto round = adopted_;
+  s.exchange(round);
+  strategy_->exchange(s);
+  auto learned = attack_ ? attack_->memory() : std::vector<double>();
+  s.exchange(learned);
+  into.state = s.written();
+  into.state_rest = s.rest();
 }
 
 bool participant::resume(round_number saved_in) {
@@ -51,7 +54,7 @@ bool participant::resume(round_number saved_in) {
   }
   const auto& written = plan_->resumed->states.at(id_.value);
   if (written.empty() || !plan_->writes_state(id_, last)) return false;
-  optimizers::state s(written);
+  optimizers::state s(written, plan_->resumed->rest_of(id_.value));
   s.exchange(adopted_);
   strategy_->exchange(s);
   std::vector<std::byte> learned(attack_ ? s.left() : 0);  // the plan's attack has it already

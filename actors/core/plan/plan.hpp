@@ -91,6 +91,12 @@ struct checkpoint {
   std::map<std::string, std::string> notes{};
   /// Not stored. Where the states no longer fit the swarm, all members continue from this model.
   messages::tensor fallback_model{};
+  /// By member: what continues a large state, in a run that streams its checkpoints.
+  std::map<std::size_t, std::shared_ptr<optimizers::state_file>> state_rests{};
+
+  [[nodiscard]] std::shared_ptr<optimizers::state_file> rest_of(std::size_t member) const {
+    return state_rests.contains(member) ? state_rests.at(member) : nullptr;
+  }
 
   [[nodiscard]] std::string note(const std::string& name) const {
     const auto found = notes.find(name);
@@ -234,6 +240,10 @@ struct plan {
                                              const std::vector<messages::tensor>& by_node)>
       personal_in_round{};
   bool wide_statistics = false;  ///< In a secure sum, each running statistic has a second word.
+  optimizers::state_file_factory state_files{};
+  std::shared_ptr<class split_run> split{};  ///< Null unless the members are stages of pipelines.
+  /// In the plan of a single stage: its pipeline, which trains for the node.
+  std::shared_ptr<class remote_worker> worker{};
 
   /// How many nodes of the swarm may lie in round `r`; 0 without a defence.
   [[nodiscard]] std::size_t liars_tolerated(messages::round_number r) const {

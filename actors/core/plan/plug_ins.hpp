@@ -128,6 +128,8 @@ struct plug_ins {
   bool clients_clip_rows = false;  ///< They implement `external_member::train_privately`.
   /// Untrained clients for `evaluation.alone`; empty: `strategies` makes them.
   optimizers::strategy_factory lone_clients{};
+  /// The stages, files and hosts of a split model; null: the library's own, in one process.
+  std::shared_ptr<const struct split_inputs> split{};
 };
 
 }  // namespace starling::actors

@@ -25,6 +25,7 @@ namespace starling::actors {
 
 class audit_log;
 struct incompatibility;
+struct run_context;
 struct spawned_swarm;
 struct workload;
 
@@ -48,6 +49,9 @@ struct registry {
       warning_of_unsaved_state{"workloads"};
   module_hook<learner_factory(prepared&, learner_factory)> with_agents{"edge"};
   module_hook<remote_worker*(stand_in*)> as_worker{"edge"};
+  module_hook<plan(swarm_options, const plug_ins&, const run_context&)> plan_split{"split"};
+  module_hook<prepared(swarm_options, const plug_ins&)> prepare_split{"split"};
+  module_hook<void(struct memory_forecast&, const plug_ins&, bool)> forecast_split{"split"};
 
   // Preparation.
   module_hook<void(plan&)> add_buckets{"secure"};

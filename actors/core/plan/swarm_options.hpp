@@ -219,6 +219,7 @@ struct host_options {
   std::string gateway{};         ///< The one host that it speaks with, by name; empty: all.
   std::filesystem::path data{};  ///< Its own table, which no other host reads.
   std::vector<dataset::column> columns{};  ///< What `data.columns` does not say of it.
+  std::uint64_t memory = 0;  ///< Bytes that it may use; 0: as many as it finds available.
 
   /// Whether it is a place for whoever is invited: its `peer` is "invited by" and names of others.
   [[nodiscard]] bool is_seat() const { return peer.starts_with("invited by "); }
@@ -338,6 +339,16 @@ struct script_options {
   [[nodiscard]] bool enabled() const { return !file.empty(); }
 };
 
+/// A model that is split over several nodes; see docs/guides/split.md.
+struct split_options {
+  std::size_t parts = 1;  ///< So many consecutive nodes hold one replica.
+  /// The blocks of each part; none: chosen by the hosts' speed and memory.
+  std::optional<std::vector<std::size_t>> blocks{};
+  std::string compression = "none";  ///< Of activations and their gradients.
+
+  [[nodiscard]] bool enabled() const { return parts > 1; }
+};
+
 struct swarm_options {
   std::string name = "swarm";
   std::size_t nodes = 10;
@@ -379,6 +390,7 @@ struct swarm_options {
   std::vector<double> start_point{};
   script_options script{};
   std::string data_name{};  ///< `data.name`: the sites' data set, in a file for a federation.
+  split_options split{};
 };
 
 }  // namespace starling

@@ -10,6 +10,7 @@
 #include "messages/types/refusal.hpp"
 #include "messages/vocabulary/fields.hpp"
 #include "messages/vocabulary/vote_messages.hpp"
+#include "optimizers/state.hpp"
 
 namespace starling::actors {
 
@@ -83,6 +84,8 @@ struct member_report {
   std::vector<messages::node_id> disputed{};
   std::vector<messages::node_id> senders{};     ///< Of the accepted updates; only on a host.
   std::shared_ptr<const root_state> replica{};  ///< An aggregator's part, with backup roots.
+  /// Continues a large `state`. A run that takes snapshots has none.
+  std::shared_ptr<optimizers::state_file> state_rest{};
 
   static auto saved_fields(auto& self) {
     return std::tie(self.member, self.round, self.what, self.accepted, self.bytes, self.worked,

@@ -238,6 +238,21 @@ struct agreed_model {
   std::uint64_t hosts = 0;  ///< Behind these figures; 0 in one process.
 };
 
+/// One node of a split model.
+struct stage_summary {
+  std::uint64_t node = 0;
+  std::uint64_t pipeline = 0;
+  std::uint64_t part = 0;
+  std::uint64_t first_block = 0;
+  std::uint64_t blocks = 0;
+  std::uint64_t parameters = 0;  ///< Those that it trains.
+  std::uint64_t micro_batches = 0;
+  std::uint64_t rounds_skipped = 0;
+  double busy_seconds = 0;
+  double idle_seconds = 0;
+  std::string part_hash{};  ///< BLAKE2b-256 of the saved part's numbers, hex.
+};
+
 struct program_outcome;
 
 struct run_result {
@@ -319,6 +334,7 @@ struct run_result {
   attribution failure{};       ///< Where more is known than `stopped_by` says.
   std::optional<agreed_model> swarm_model{};  ///< Only with `hosts.agree_on_model`.
   summed_arrays sums{};                       ///< Of `sites`.
+  std::vector<stage_summary> stages{};        ///< Of a split model: those in this process.
 
   void warn(run_cause cause, std::string text) {
     warnings.push_back(attributed(causes, {cause}, std::move(text)));

@@ -71,12 +71,18 @@ std::optional<memory_problem> check_fit(const swarm_options& options, const memo
     problem.text += std::string("; ") + part.name + " " + byte_size_text(part.bytes) + ": ";
     problem.text += part.remedy;
   }
+  if (std::holds_alternative<dataset::text>(options.data))
+    problem.text += "; split.parts spreads a transformer over several hosts";
   return problem;
 }
 
 void memory_guard::require_fit(const plan& run, const workload& sizes, std::size_t threads) {
   sizes_ = sizes;
   available_ = optimizers::measure_memory();
+  for (const auto& host : run.options.hosts.list) {
+    if (host.name == host_ && host.memory > 0 && host.memory < available_.bytes)
+      available_ = {host.memory, "its memory in hosts.list"};
+  }
   const auto problem = check(run, threads);
   if (problem && problem->certain) throw invalid_swarm(problem->key, problem->text);
 }

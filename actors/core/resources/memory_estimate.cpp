@@ -110,7 +110,13 @@ memory_estimate estimate_memory(const plan& run, const workload& sizes,
   memory.gradients = whole_bytes(training.gradients);
   memory.activations = whole_bytes(training.activations);
   if (options.checkpoint.every > 0) {
-    memory.checkpoints = whole_bytes(copies_in_checkpoint * (copies.saved * update + state));
+    double saved = copies.saved * update + state;
+    if (options.checkpoint.key.empty() && options.checkpoint.passphrase.empty() &&
+        !options.compliance.encrypt) {
+      const double of_aggregation = ((load.root ? 1 : 0) + copies.server_state) * update;
+      saved = std::min(saved, of_aggregation + load.nodes * optimizers::state::in_memory_max);
+    }
+    memory.checkpoints = whole_bytes(copies_in_checkpoint * saved);
   }
   const double trainers = sizes.optimizer ? certain_trainers(run, sizes, load) : 0;
   const double each = training.moments + copies.certain_per_trainer * update;

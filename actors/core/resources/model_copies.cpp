@@ -111,6 +111,8 @@ model_copies copies_among_peers(const plan& run, const process_load& load) {
   model_copies copies;
   // The initial model; each node's own; its last two updates; the next model of a busy node.
   copies.models = 1 + load.nodes + 2 * load.trainers * fragment_share(options) + combining;
+  if (options.nodes == 1 && moments == 0 && !is_streamed(options))
+    copies.models = 3;  // its update becomes its model
   copies.models += models_in_reports(options, load);
   if (is_streamed(options)) copies.models += 2 * load.nodes;
   if (run.votes()) copies.models += load.nodes;

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "optimizers/core/gradient/update_rule.hpp"
+#include "optimizers/core/models/zoo.hpp"
 
 namespace starling::actors {
 
@@ -71,7 +72,14 @@ training_memory training_memory_of(const swarm_options& options, const workload&
   const auto parts = static_cast<double>(std::min(work.micro_batches, work.batch));
   const double threads_of_node = std::floor(load.threads / std::max(1.0, load.nodes));
   const double side_by_side = std::clamp(threads_of_node, 1.0, std::max(1.0, parts));
-  if (parts > 1) per_step += (side_by_side > 1 ? parts - 1 : 1) * trained;
+  const double all_gradients = parts > 1 ? (side_by_side > 1 ? parts - 1 : 1) * trained : 0;
+  const bool by_layer = std::holds_alternative<dataset::text>(options.data) &&
+                        sizes.trained == sizes.parameters &&
+                        !optimizers::storage_of(options.model).halves;
+  constexpr double share_of_largest_layer = 0.25;  // about that of GPT-2's embedding
+  per_step += all_gradients <= 32 << 20
+                  ? all_gradients
+                  : side_by_side * trained * (by_layer ? share_of_largest_layer : 1);
   memory.gradients = load.busy * (per_step + side_by_side * per_thread);
   memory.activations = load.busy * side_by_side * (sizes.step.stored + sizes.step.scratch);
   return memory;

@@ -4,6 +4,7 @@
 
 #include "actors/core/node/member_actor.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
+#include "actors/core/reports/split_run.hpp"
 #include "actors/core/supervisor/error_text_actor.hpp"
 #include "optimizers/core/machine/memory.hpp"
 
@@ -85,8 +86,9 @@ void supervisor_actor::start(bool late) {
 member_handle supervisor_actor::spawn_member(node_id id, std::size_t incarnation) try {
   member_handle handle;
   const auto& shared = wires_->shared;
-  if (shared->program) {
-    program_core core(shared->program->make_member(id, shared, incarnation));
+  if (shared->program || shared->split) {
+    program_core core(shared->split ? shared->split->make_member(id, shared, incarnation)
+                                    : shared->program->make_member(id, shared, incarnation));
     handle = spawn_on<part_actor>(*this, shared->live.pool, std::move(core), id, wires_);
   } else if (id.value >= shared->graph->nodes()) {
     handle =

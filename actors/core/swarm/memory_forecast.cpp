@@ -102,8 +102,12 @@ memory_forecast forecast_memory(const swarm_options& options, const plug_ins& ow
   memory_forecast forecast;
   auto& run = forecast.known.run;
   run = plan_swarm(options, own, context);
-  forecast.sizes = find_workload(forecast.known, own, how);
   forecast.threads = how.threads;
+  if (options.split.enabled()) {
+    modules().forecast_split(forecast, own, how.data_elsewhere);
+    return forecast;
+  }
+  forecast.sizes = find_workload(forecast.known, own, how);
   forecast.one_process = estimate_memory(run, forecast.sizes, {.threads = how.threads});
   forecast.warnings = unusual_value_warnings({run, own, context});
   try {

@@ -8,6 +8,14 @@
 
 namespace starling::actors {
 
+/// One part of a split model.
+struct stage_forecast {
+  std::size_t first_block = 0;
+  std::size_t blocks = 0;
+  std::uint64_t bytes = 0;
+  double idle_share = 0;
+};
+
 /// The memory of a swarm's processes, found without allocating any parameters.
 struct memory_forecast {
   prepared known;  ///< The plan has its options, graph and rules, but no strategies.
@@ -18,6 +26,7 @@ struct memory_forecast {
   std::string left_out;               ///< What the estimates cannot know; empty: nothing.
   std::string exchange;               ///< Whether a mesh is sharded, and why; else empty.
   std::vector<std::string> warnings;  ///< Unusual values, and a lack of memory on this machine.
+  std::vector<stage_forecast> stages{};
 };
 
 struct forecast_options {

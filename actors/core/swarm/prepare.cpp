@@ -205,13 +205,6 @@ void add_rules(plan& run, const plug_ins& own) {
   run.live.rules = std::make_shared<rule_schedule>(*std::move(first));
 }
 
-/// A server step of the program's own may need the whole model, so owners do not take it.
-void add_shard_owners(plan& run, const plug_ins& own) {
-  if (choose_exchange(run, 0).shards == 0) return;
-  run.shards = std::make_shared<const shard_owners>(
-      shard_owners{owner_nodes(run.options), run.server != nullptr && !own.server});
-}
-
 /// Lies on top of what the strategies make, for the nodes that are adversaries; those who eavesdrop
 /// lie together, once all have proposed.
 void add_adversaries(plan& run, const plug_ins& own) {
@@ -261,12 +254,25 @@ auto check_of_changes(swarm_options options, plug_ins own) {
 
 }  // namespace
 
+void place_and_check_nodes(swarm_options& options, const plug_ins& own, const topology& graph) {
+  place_adversaries(options, own);
+  check_options(options, graph);
+}
+
+/// A server step of the program's own may need the whole model, so owners do not take it.
+void add_shard_owners(plan& run, const plug_ins& own) {
+  if (choose_exchange(run, 0).shards == 0) return;
+  run.shards = std::make_shared<const shard_owners>(
+      shard_owners{owner_nodes(run.options), run.server != nullptr && !own.server});
+}
+
 plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& context) {
   if (options.program.enabled()) {
     throw invalid_swarm("program.file",
                         "this works on swarms that train or search; a federated program runs with "
                         "`starling run` or `starling node`");
   }
+  if (options.split.enabled()) return modules().plan_split(std::move(options), own, context);
   plan run;
   run.options = std::move(options);
   // A script that has failed stays so.
@@ -281,8 +287,7 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
     if (!made) throw invalid_swarm("topology", made.error().why);
     run.graph = *std::move(made);
   }
-  place_adversaries(run.options, own);
-  check_options(run.options, *run.graph);
+  place_and_check_nodes(run.options, own, *run.graph);
   if (run.options.secure_aggregation.enabled) modules().add_buckets(run);
   run.live.terms = terms_of(run);
   if (optimises(run.options, own)) choose_best(run.options, own);
@@ -313,6 +318,7 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
 }
 
 prepared prepare(swarm_options options, plug_ins own) {
+  if (options.split.enabled()) return modules().prepare_split(std::move(options), own);
   const run_context context;
   prepared out{plan_swarm(options, own, context), {}, {}, {}};
   auto& run = out.run;

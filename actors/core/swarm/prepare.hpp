@@ -16,4 +16,11 @@ prepared prepare(swarm_options options, plug_ins own = {});
 /// compatibility table as far as `context` is known. Throws: invalid_swarm.
 plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& context);
 
+// Steps of the above, for modules that make a plan of their own.
+
+/// Completes the list of adversaries, and checks the numbers of nodes in the options.
+void place_and_check_nodes(swarm_options& options, const plug_ins& own, const topology& graph);
+/// After the server step.
+void add_shard_owners(plan& run, const plug_ins& own);
+
 }  // namespace starling::actors

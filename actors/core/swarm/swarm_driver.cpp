@@ -49,6 +49,8 @@ std::size_t threads_of(const run_settings& settings) {
 /// An external member blocks its actor's thread during a call, and while it waits for its turn.
 /// The actors that keep a host's connections alive must still find a thread.
 std::size_t scheduler_threads(const run_settings& settings, const plan& run) {
+  // A busy stage keeps its thread, and links must carry its activations meanwhile.
+  if (run.split) return (settings.host ? run.nodes_here() : threads_of(settings)) + 2;
   if (!settings.host) return threads_of(settings);
   if (run.program) return threads_of(settings) + 2;  // a site and the centre compute for long
   if (!run.external) {                               // a long step blocks its thread, too
@@ -173,7 +175,8 @@ class system_of_run {
     if (system_ == nullptr || settings.virtual_time || settings.host) {
       system_ = &own_.emplace(config_.emplace(settings, run));
     } else {
-      run.live.pool = pool_ = std::make_shared<worker_pool>(*system_, threads_of(settings));
+      run.live.pool = pool_ =
+          std::make_shared<worker_pool>(*system_, scheduler_threads(settings, run));
     }
   }
   ~system_of_run() {
@@ -238,7 +241,8 @@ stage_end run_actors(plan description, const run_settings& settings,
   std::function<void(host_message)> to_hosts;
   if (settings.host) {
     to_hosts = [&hosts](host_message message) { hosts->send(std::move(message)); };
-    on_refusal = [&hosts](const member_report& by) { hosts->refused(by); };
+    // An honest stage passes poison on, so its update proves nothing against its host.
+    if (!shared->split) on_refusal = [&hosts](const member_report& by) { hosts->refused(by); };
     on_round = [&hosts, told = settings.on_round](const round_report& r) {
       hosts->closed(messages::round_number{r.round});
       if (told) told(r);
@@ -309,7 +313,7 @@ void let_work_take_time(plan& run) {
       o.rounds.mode == round_mode::asynchronous && run.graph->aggregators() == 0;
   const bool adversaries_race =
       o.rounds.mode == round_mode::synchronous && o.rounds.quorum < 1 && o.adversaries.count > 0;
-  if (o.faults.work.count() > 0 || (!peers_race && !adversaries_race)) return;
+  if (o.faults.work.count() > 0 || run.split || (!peers_race && !adversaries_race)) return;
   o.faults.work = std::max<std::chrono::microseconds>(std::chrono::milliseconds(10),
                                                       o.emulate.latency + o.emulate.jitter);
   o.faults.slow = 0;  // as the warning about it says
@@ -325,7 +329,7 @@ void share_threads(plan& run, std::size_t threads) {
       run.options.strategy);
   if (threads == 0) threads = optimizers::usable_cores();
   const std::size_t each = threads / std::max<std::size_t>(1, run.nodes_here());
-  if (micro_batches == 1 || each < 2) return;
+  if (micro_batches == 1 || run.split || each < 2) return;
   const auto workers = std::make_shared<thread_workers>(std::min(each, micro_batches));
   *run.learning_threads = [workers](std::size_t count, const auto& part) {
     workers->each(count, part);

@@ -31,8 +31,8 @@ void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>
   // A link's receivers then work one after the other, so each thread needs several busy links.
   const std::size_t enough = 4 * system.scheduler().num_workers();
   const auto count = std::min(std::max<std::size_t>(64, enough), run.graph->members());
-  const bool are_plain_peers = run.graph->aggregators() == 0 && !run.program && !run.external &&
-                               run.agents.empty() &&
+  const bool are_plain_peers = run.graph->aggregators() == 0 && !run.program && !run.split &&
+                               !run.external && run.agents.empty() &&
                                run.options.rounds.mode != round_mode::asynchronous;
   if (wires->batches && are_plain_peers && !run.home && !run.live.pool &&
       run.graph->nodes() >= enough * message_batches::receivers_in_a_row) {

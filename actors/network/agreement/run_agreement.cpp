@@ -143,7 +143,7 @@ void run_agreement::finish(const run_result& own, bool behind, time_point now) {
   own_.rounds = own.rounds;
   own_.best_round = own.best_round;
   own_.model = own.model;
-  const auto hash = models_.hold(own.model);
+  const auto hash = plan_->split ? own.model_hash : models_.hold(own.model);
   if (!behind || !one_model_) own_.model_hash = hash;
   if (behind) offer_ = {};  // its models are of an earlier round
   due_ = now + plan_->options.hosts.finish_within;

@@ -271,7 +271,7 @@ void host_session::note_working(std::size_t host) {
       std::chrono::milliseconds(static_cast<std::int64_t>(5000 + 100 * options_.hosts.size()));
   if (now - std::exchange(worked_at_[host], now) > pause) report_work_at_.erase(host);
   auto& due = report_work_at_.try_emplace(host, now + std::chrono::seconds(10)).first->second;
-  if (now < due || !settings_.on_news || !plan_->work) return;
+  if (now < due || !settings_.on_news || !plan_->work || plan_->split) return;
   due = now + std::chrono::minutes(1);
   settings_.on_news(options_.hosts[host],
                     "is still working on this round; set rounds.deadline to limit the wait");

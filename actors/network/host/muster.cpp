@@ -66,7 +66,8 @@ muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
   }
   o.quorum = start_quorum(shared.options);
   o.absent = std::move(absent);
-  o.sites_min = hosts.minimum;
+  const bool is_one_pipeline = shared.split && shared.options.nodes == shared.options.split.parts;
+  o.sites_min = is_one_pipeline ? hosts.list.size() : hosts.minimum;
   o.start_within = hosts.start_within;
   o.finish_within = hosts.finish_within;
   o.parent = only_parent(shared);
@@ -96,6 +97,7 @@ attendance_options attendance_of(const muster_options& muster, const plan& share
   }
   o.catches_up = shared.graph->aggregators() == 0 && !shared.votes() && !shared.buckets;
   o.has_backup_roots = shared.has_backup_roots();
+  o.holds_stages = shared.split != nullptr;
   const bool idle = std::ranges::count(o.above, true) == 0 && shared.root_elsewhere();
   if (o.has_backup_roots && (idle || o.above[shared.home->root()])) {
     for (const auto candidate : shared.home->root_candidates(hosts)) o.above[candidate] = true;

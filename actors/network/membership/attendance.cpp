@@ -181,7 +181,7 @@ void attendance::judge(time_point now, notices& out) {
   if (hopeful && now < *held_since_ + options_.return_within) return;
   given_up_ = "cannot continue without " + missing() + ", gone " +
               (hopeful ? "for " + within : "permanently");
-  if (lacks_sites(false))
+  if (lacks_sites(false) && !options_.holds_stages)
     given_up_ += " (hosts.minimum is " + std::to_string(options_.sites_min) + ')';
   if (!hopeful && std::ranges::any_of(peers_, &peer::finished)) given_up_ += finished_note;
 }
@@ -192,7 +192,7 @@ bool attendance::is_needed(std::size_t host) const {
     if (i == options_.here || (i != host && options_.speaks_with[i] && !peers_[i].gone))
       others += options_.nodes[i];
   }
-  return others < options_.nodes_min;
+  return others < options_.nodes_min || options_.holds_stages;
 }
 
 /// One that has come back counts once it has said how far it is: until then it may be that this

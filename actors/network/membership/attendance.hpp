@@ -32,6 +32,7 @@ struct attendance_options {
   bool has_backup_roots = false;
   bool catches_up = false;    ///< Restarted nodes join a later round by themselves.
   std::size_t nodes_min = 0;  ///< The fewest updates that the aggregation rule accepts.
+  bool holds_stages = false;  ///< A pipeline waits for each host, so none catches up unnoticed.
 };
 
 /// Finds out from the connections of a host for which others its nodes wait, and when too few are

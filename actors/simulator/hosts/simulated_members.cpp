@@ -49,7 +49,10 @@ simulated_members::simulated_members(std::shared_ptr<const plan> shared, simulat
 
 void simulated_members::spawn(node_id id, std::size_t incarnation) {
   auto& member = members_[id] = {};
-  if (id.value >= plan_->graph->nodes()) {
+  if (plan_->split) {
+    member.core = std::make_unique<member_core>(
+        program_core(plan_->split->make_member(id, plan_, incarnation)));
+  } else if (id.value >= plan_->graph->nodes()) {
     member.core = std::make_unique<member_core>(aggregator(id, plan_));
   } else if (plan_->graph->parent(id)) {
     member.core = std::make_unique<member_core>(leaf(id, plan_, incarnation));

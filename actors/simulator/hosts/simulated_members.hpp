@@ -9,6 +9,7 @@
 #include "actors/core/aggregator/aggregator.hpp"
 #include "actors/core/node/leaf.hpp"
 #include "actors/core/node/node.hpp"
+#include "actors/core/reports/split_run.hpp"
 #include "actors/core/supervisor/restart_policy.hpp"
 #include "actors/simulator/invariants/history_recorder.hpp"
 #include "transports/emulation/emulated_link.hpp"
@@ -28,7 +29,7 @@ class simulated_members {
   void deliver(const messages::letter& message);
 
  private:
-  using member_core = std::variant<node, leaf, aggregator>;
+  using member_core = std::variant<node, leaf, aggregator, program_core>;
   struct local_member {
     std::unique_ptr<member_core> core{};
     bool started = false;

@@ -209,6 +209,7 @@ void simulated_process::publish(std::vector<round_report> closed) {
   }
   while (auto due = progress_.take_checkpoint()) {
     if (!world_->machine(host_).disk->full) checkpoint_ = std::move(due);
+    if (plan_->split && checkpoint_) plan_->split->checkpoint_written(checkpoint_->round);
   }
   if (progress_.over() && !result_) {
     result_ = progress_.result(now());

@@ -41,18 +41,42 @@ enum class invariant : unsigned char {
   enough_hosts_finish,
   no_false_accusation,
   no_repeated_secure_round,
+  micro_batch_counts_once,
+  stages_agree_on_step,
 };
 
-inline constexpr auto invariant_names = std::to_array<std::string_view>(
-    {"RoundsIncrease",    "OneUpdatePerSender", "NoStaleUpdate",        "OnlyExpectedSenders",
-     "QuorumToClose",     "NoReplay",           "NeverBothShares",      "OneSurvivorList",
-     "ThresholdToUnmask", "SumIsExact",         "NoEquivocation",       "Agreement",
-     "FiniteModels",      "EpsilonNeverFalls",  "EpsilonWithinBudget",  "Termination",
-     "NoCrash",           "Determinism",        "ResumeIsExact",        "BoundedInfluence",
-     "EasyTaskIsLearned", "OneResult",          "EpsilonCoversRecount", "NothingUnmasked",
-     "UpdateCountsOnce",  "EnoughHostsFinish",  "NoFalseAccusation",    "NoRepeatedSecureRound"});
+inline constexpr auto invariant_names = std::to_array<std::string_view>({"RoundsIncrease",
+                                                                         "OneUpdatePerSender",
+                                                                         "NoStaleUpdate",
+                                                                         "OnlyExpectedSenders",
+                                                                         "QuorumToClose",
+                                                                         "NoReplay",
+                                                                         "NeverBothShares",
+                                                                         "OneSurvivorList",
+                                                                         "ThresholdToUnmask",
+                                                                         "SumIsExact",
+                                                                         "NoEquivocation",
+                                                                         "Agreement",
+                                                                         "FiniteModels",
+                                                                         "EpsilonNeverFalls",
+                                                                         "EpsilonWithinBudget",
+                                                                         "Termination",
+                                                                         "NoCrash",
+                                                                         "Determinism",
+                                                                         "ResumeIsExact",
+                                                                         "BoundedInfluence",
+                                                                         "EasyTaskIsLearned",
+                                                                         "OneResult",
+                                                                         "EpsilonCoversRecount",
+                                                                         "NothingUnmasked",
+                                                                         "UpdateCountsOnce",
+                                                                         "EnoughHostsFinish",
+                                                                         "NoFalseAccusation",
+                                                                         "NoRepeatedSecureRound",
+                                                                         "MicroBatchCountsOnce",
+                                                                         "StagesAgreeOnStep"});
 static_assert(invariant_names.size() ==
-              static_cast<std::size_t>(invariant::no_repeated_secure_round) + 1);
+              static_cast<std::size_t>(invariant::stages_agree_on_step) + 1);
 
 constexpr std::string_view to_string(invariant which) {
   return invariant_names[static_cast<std::size_t>(which)];

@@ -7,6 +7,7 @@
 
 #include <unistd.h>
 
+#include "actors/simulator/pipelines/pipeline_scenario_driver.hpp"
 #include "actors/simulator/scenario_driver.hpp"
 #include "actors/simulator/seed_process_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
@@ -32,6 +33,11 @@ struct fault_simulator_flags {
   bool swarm_file = false;
   bool json = false;
   bool federations = false;
+  bool pipelines = false;
+
+  [[nodiscard]] bool draws_pipelines(std::uint64_t number) const {
+    return pipelines || number % 25 == 0;
+  }
 };
 
 std::chrono::milliseconds duration_flag(const char* flag, const std::string& text) {
@@ -60,7 +66,9 @@ int run_fault_simulator(const fault_simulator_flags& flags) {
   const auto reader = small_swarm_reader();
   const auto range = seed_range_of(flags);
   if (flags.swarm_file) {
-    std::cout << swarm_file_of(actors::draw_scenario(range.first, reader));
+    std::cout << swarm_file_of(flags.draws_pipelines(range.first)
+                                   ? actors::draw_pipelines(range.first)
+                                   : actors::draw_scenario(range.first, reader));
     return exit_success;
   }
   work_has_begun();
@@ -72,6 +80,8 @@ int run_fault_simulator(const fault_simulator_flags& flags) {
   actors::simulation_summary summary;
   std::string trace;
   const auto simulate = [&](std::uint64_t seed) {
+    if (flags.draws_pipelines(seed))
+      return actors::simulate_pipelines(actors::draw_pipelines(seed));
     return actors::simulate_scenario(actors::draw_scenario(seed, reader));
   };
   actors::simulate_seeds(range, simulate, [&](const actors::seed_report& report) {
@@ -114,6 +124,10 @@ void add_simulate(CLI::App& program, int& status) {
       command
           .add_flag("--federations", flags->federations, "Draw hubs and sites instead of swarms")
           ->excludes(timeout);
+  command
+      .add_flag("--pipelines", flags->pipelines,
+                "Draw a split model for every seed, not only for every 25th")
+      ->excludes(federations);
   command.add_flag("--swarm-file", flags->swarm_file, "Print the swarm file of --seed, and stop")
       ->needs(seed)
       ->excludes(json)

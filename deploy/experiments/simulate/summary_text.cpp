@@ -53,7 +53,9 @@ std::string seed_text(const actors::seed_report& report) {
   if (!report.topology.empty()) text += labelled_list("  topology", {report.topology});
   text += labelled_list("  features", report.features) + labelled_list("  faults", report.faults);
   if (!report.trace.empty()) text += labelled_list("  trace", {report.trace});
-  if (report.failed()) text += labelled_list("  to repeat", {"starling simulate --seed " + seed});
+  if (report.failed())
+    text += labelled_list("  to repeat", {"starling simulate --seed " + seed +
+                                          (report.topology == "pipelines" ? " --pipelines" : "")});
   return text + '\n';
 }
 

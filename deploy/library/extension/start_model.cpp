@@ -14,6 +14,7 @@
 #include "messages/types/content_hash.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/inference/model_loader.hpp"
 #include "optimizers/networks/pretrained/pretrained_model.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
@@ -29,6 +30,13 @@ messages::tensor start_or_throw(messages::result<messages::tensor, std::string> 
 
 messages::result<messages::tensor, std::string> read_flat_parameters(std::filesystem::path path) {
   std::error_code unknown;
+  if (optimizers::model_files_in(path).size() > 1) {
+    try {
+      return optimizers::stored_model({path}).read_all().parameters;
+    } catch (const std::runtime_error& why) {
+      return messages::failure{std::string(why.what())};
+    }
+  }
   if (std::filesystem::is_directory(path, unknown)) path /= "model.safetensors";
   const auto bytes = read_whole(path);
   if (!bytes) return messages::failure{bytes.error()};
@@ -94,7 +102,7 @@ std::string start_fingerprint(const swarm_options& options, const actors::plug_i
     return {};
   }
   if (!path) return "sampled from the seed";
-  if (optimizers::transformers_folder_of(*path)) {
+  if (options.split.enabled() || optimizers::transformers_folder_of(*path)) {
     return optimizers::pretrained_fingerprint(model::pretrained{.folder = *path}, {});
   }
   // Not the file's bytes: hosts save the same parameters with different metadata.
@@ -109,9 +117,8 @@ std::map<std::string, std::string> notes_of_model(std::filesystem::path path) {
   constexpr std::uint64_t header_bytes_max = 100'000'000;  // of the format
   std::error_code unknown;
   if (std::filesystem::is_directory(path, unknown)) {
-    path /= std::filesystem::exists(path / "model.safetensors", unknown)
-                ? "model.safetensors"
-                : "adapter_model.safetensors";
+    const auto first = optimizers::model_files_in(path).front();
+    path = std::filesystem::exists(first, unknown) ? first : path / "adapter_model.safetensors";
   }
   if (!std::filesystem::is_regular_file(path, unknown)) return {};
   std::ifstream file(path, std::ios::binary);

@@ -80,6 +80,10 @@ struct registry {
       warnings_on_start{"inference"};
   module_hook<std::map<std::string, std::string>(path)> notes_of_model{"inference"};
 
+  module_hook<std::unique_ptr<run_service>(run_state&, actors::plug_ins&,
+                                           const class checkpoint_store&)>
+      prepare_split{"split"};
+
   module_hook<actors::plan(const swarm_options&, const actors::plug_ins&)> plan_program{"programs"};
   module_hook<void(run_state&, const actors::plug_ins&)> install_program{"programs"};
   module_hook<std::vector<std::string>(report_input&)> present_program{"programs"};

@@ -39,16 +39,71 @@ read_outcome damaged() {
 
 using parts = std::vector<std::vector<std::byte>>;
 
-/// Takes a part of that size off the body; false: it does not have it.
-bool take_part(const json& size, std::string_view& body, std::vector<std::byte>& out) {
-  if (!size.is_number_unsigned() || size.get<std::uint64_t>() > body.size()) return false;
-  out.resize(size.get<std::size_t>());
-  if (!out.empty()) std::memcpy(out.data(), body.data(), out.size());
-  body.remove_prefix(out.size());
+using piece_taker = std::function<bool(std::string_view)>;
+
+class file_range final : public optimizers::state_file {
+ public:
+  file_range(std::shared_ptr<state_file> whole, std::size_t first, std::size_t bytes)
+      : whole_(std::move(whole)), first_(first), size_(bytes) {}
+  [[nodiscard]] std::size_t size() const override { return size_; }
+  void append(std::span<const std::byte> /*bytes*/) override {
+    throw std::logic_error("a checkpoint that was read cannot grow");
+  }
+  [[nodiscard]] bool read(std::size_t offset, std::span<std::byte> into) const override {
+    return whole_->read(first_ + offset, into);
+  }
+
+ private:
+  std::shared_ptr<state_file> whole_;
+  std::size_t first_, size_;
+};
+
+bool for_each_piece(const optimizers::state_file& file, std::size_t from, const piece_taker& take) {
+  std::string piece(std::size_t{1} << 20U, '\0');
+  for (; from < file.size(); from += piece.size()) {
+    piece.resize(std::min(piece.size(), file.size() - from));
+    if (!file.read(from, std::as_writable_bytes(std::span(piece))) || !take(piece)) return false;
+  }
   return true;
 }
 
-bool take_parts(const json& sizes, std::string_view& body, parts& out) {
+/// What follows the head: `bytes`, or else `file`, from `at` on.
+struct unread_body {
+  std::string_view bytes{};
+  std::shared_ptr<optimizers::state_file> file{};
+  std::size_t at = 0;
+  std::size_t streamed_states = 0;
+
+  [[nodiscard]] std::size_t size() const { return (file ? file->size() : bytes.size()) - at; }
+};
+
+/// Takes a part of that size off the body; false: it does not have it.
+bool take_part(const json& size, unread_body& body, std::vector<std::byte>& out) {
+  if (!size.is_number_unsigned() || size.get<std::uint64_t>() > body.size()) return false;
+  out.resize(size.get<std::size_t>());
+  const auto at = std::exchange(body.at, body.at + out.size());
+  if (body.file) return body.file->read(at, out);
+  if (!out.empty()) std::memcpy(out.data(), body.bytes.data() + at, out.size());
+  return true;
+}
+
+bool take_states(const json& sizes, unread_body& body, actors::checkpoint& out) {
+  if (!sizes.is_array()) return false;
+  for (const auto& size : sizes) {
+    const auto member = out.states.size();
+    const bool stays = member < body.streamed_states && size.is_number_unsigned() &&
+                       size > optimizers::state::in_memory_max && size <= body.size();
+    // An empty state would mean that the member has saved nothing.
+    if (!take_part(stays ? json(1U) : size, body, out.states.emplace_back())) return false;
+    if (!stays) continue;
+    const auto rest = size.get<std::size_t>() - 1;
+    out.state_rests[member] = std::make_shared<file_range>(body.file, body.at, rest);
+    body.at += rest;
+  }
+  return true;
+}
+
+bool take_parts(const json& sizes, unread_body& body, parts& out) {
   if (!sizes.is_array()) return false;
   for (const auto& size : sizes) {
     if (!take_part(size, body, out.emplace_back())) return false;
@@ -57,7 +112,7 @@ bool take_parts(const json& sizes, std::string_view& body, parts& out) {
 }
 
 /// What version 3 adds; each part may be missing.
-bool take_additions(const json& head, std::string_view& body, actors::checkpoint& out) {
+bool take_additions(const json& head, unread_body& body, actors::checkpoint& out) {
   const json& extras = json_member(head, "extras");
   const json& progress = json_member(head, "progress");
   const json& snapshot = json_member(head, "snapshot");
@@ -80,17 +135,17 @@ json sizes_of(const parts& all) {
 }
 
 /// The parts that the head says to be in the body: all of it.
-read_outcome states_of(const json& head, std::string_view body, unsigned version) {
+read_outcome states_of(const json& head, unread_body body, unsigned version) {
   const json& round = json_member(head, "round");
   if (!round.is_number_unsigned()) return damaged();
   actors::checkpoint out;
   out.round = {round.get<std::uint64_t>()};
   out.version = version;
-  if (!take_parts(json_member(head, "sizes"), body, out.states)) return damaged();
+  if (!take_states(json_member(head, "sizes"), body, out)) return damaged();
   const json& memories = json_member(head, "memories");
   if (!memories.is_null() && !take_parts(memories, body, out.memories)) return damaged();
   if (version >= 3 && !take_additions(head, body, out)) return damaged();
-  return body.empty() ? read_outcome(std::move(out)) : damaged();
+  return body.size() == 0 ? read_outcome(std::move(out)) : damaged();
 }
 
 /// Bytes that are not UTF-8, as a name in a table may have, become U+FFFD.
@@ -148,19 +203,19 @@ std::string changed_settings(const json& head, const swarm_names& swarm) {
 
 /// The head, up to the first line end, and whose swarm it is.
 read_outcome read_parts(std::string_view bytes, unsigned version, const swarm_names& swarm,
-                        data_names* recorded) {
+                        data_names* recorded, unread_body body = {}) {
   const bool first = version == 1;
   const auto end = bytes.find('\n');
   if (end == std::string_view::npos) return refused("it is not a checkpoint");
   const json head = json::parse(bytes.substr(0, end), nullptr, false);
-  const auto body = bytes.substr(end + 1);
+  body.bytes = bytes.substr(end + 1);
   if (!head.is_object() || (first && json_member(head, "format") != first_format)) {
     return refused("it is not a checkpoint");
   }
   if (!swarm.all_may_differ && json_member(head, "swarm") != (first ? swarm.first : swarm.now)) {
     if (auto why = changed_settings(head, swarm); !why.empty()) return failure{std::move(why)};
   }
-  if (first && json_member(head, "hash") != hash_of(body)) return damaged();
+  if (first && json_member(head, "hash") != hash_of(body.bytes)) return damaged();
   data_names names;
   if (!take_recorded_names(json_member(head, "inputs"), names.inputs) ||
       !take_recorded_names(json_member(head, "classes"), names.classes)) {
@@ -194,6 +249,18 @@ std::string difference_in_experience(const data_names& recorded, const data_name
 
 std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm,
                              const data_names& names) {
+  std::string out;
+  const auto append = [&out](std::string_view piece) {
+    out += piece;
+    return true;
+  };
+  if (!stream_checkpoint(what, swarm, names, append))
+    throw std::runtime_error("a saved state cannot be read");
+  return out;
+}
+
+bool stream_checkpoint(const actors::checkpoint& what, std::string_view swarm,
+                       const data_names& names, const std::function<bool(std::string_view)>& take) {
   json head = {{"swarm", swarm}, {"round", what.round.value}, {"sizes", sizes_of(what.states)}};
   if (!what.memories.empty()) head["memories"] = sizes_of(what.memories);
   if (!what.extras.empty()) head["extras"] = sizes_of(what.extras);
@@ -203,22 +270,48 @@ std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view sw
   if (!what.host.empty()) head["host"] = what.host;
   if (!names.inputs.empty()) head["inputs"] = names.inputs;
   if (!names.classes.empty()) head["classes"] = names.classes;
-  const auto line = checkpoint_json_text(head) + '\n';
-  std::vector<std::span<const std::byte>> body;
-  for (const auto* all : {&what.states, &what.memories, &what.extras}) {
-    body.insert(body.end(), all->begin(), all->end());
-  }
-  body.emplace_back(what.progress);
-  body.emplace_back(what.snapshot);
-  std::size_t total = 0;
-  for (const auto part : body) total += part.size();
-  std::string out;
-  out.reserve(begin.size() + hash_digits + 1 + line.size() + total);
-  out.append(begin).append(hash_digits, '0').append("\n").append(line);
-  for (const auto part : body) out.append(reinterpret_cast<const char*>(part.data()), part.size());
-  const auto hashed = std::string_view(out).substr(begin.size() + hash_digits);
-  out.replace(begin.size(), hash_digits, hash_of(hashed, begin));
-  return out;
+  for (const auto& [member, rest] : what.state_rests)
+    head["sizes"][member] = what.states[member].size() + rest->size();
+  const auto line = '\n' + checkpoint_json_text(head) + '\n';
+  const auto after_hash = [&](const piece_taker& to) {
+    const auto pass = [&to](const std::vector<std::byte>& part) {
+      return to({reinterpret_cast<const char*>(part.data()), part.size()});
+    };
+    if (!to(line)) return false;
+    for (std::size_t i = 0; i < what.states.size(); ++i) {
+      const auto rest = what.rest_of(i);
+      if (!pass(what.states[i]) || (rest && !for_each_piece(*rest, 0, to))) return false;
+    }
+    return std::ranges::all_of(what.memories, pass) && std::ranges::all_of(what.extras, pass) &&
+           pass(what.progress) && pass(what.snapshot);
+  };
+  messages::content_hash hash;
+  const auto add = [&hash](std::string_view piece) {
+    hash.add(std::as_bytes(std::span(piece)));
+    return true;
+  };
+  return add(begin) && after_hash(add) && take(std::string(begin) + hash.hex()) && after_hash(take);
+}
+
+std::optional<read_outcome> read_streamed_checkpoint(
+    const std::shared_ptr<optimizers::state_file>& file, std::size_t nodes,
+    const swarm_names& swarm, data_names* recorded) {
+  constexpr std::size_t head_bytes_max = std::size_t{1} << 28U;
+  std::string start(begin.size() + hash_digits + 1, '\0');
+  if (!file->read(0, std::as_writable_bytes(std::span(start))) || !start.starts_with(begin))
+    return std::nullopt;
+  messages::content_hash hash;
+  hash.add(std::as_bytes(std::span(begin)));
+  hash.add(std::as_bytes(std::span(start).last(1)));
+  std::string head;
+  const bool is_read = for_each_piece(*file, start.size(), [&](std::string_view piece) {
+    hash.add(std::as_bytes(std::span(piece)));
+    if (!head.ends_with('\n'))
+      head += piece.substr(0, std::min(piece.find('\n'), piece.size()) + 1);
+    return head.size() <= head_bytes_max;
+  });
+  if (!is_read || start.substr(begin.size()) != hash.hex() + '\n') return damaged();
+  return read_parts(head, 3, swarm, recorded, {{}, file, start.size() + head.size(), nodes});
 }
 
 read_outcome read_checkpoint(std::string_view bytes, const swarm_names& swarm,

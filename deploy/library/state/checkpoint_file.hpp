@@ -39,6 +39,16 @@ std::string difference_in_experience(const data_names& recorded, const data_name
 std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm,
                              const data_names& names = {});
 
+/// The same bytes, piece by piece. False: `take` has returned that, or a state cannot be read.
+bool stream_checkpoint(const actors::checkpoint& what, std::string_view swarm,
+                       const data_names& names, const std::function<bool(std::string_view)>& take);
+
+/// As `read_checkpoint`, but large states of the first `nodes` members stay in the file. Returns
+/// nothing unless the file is of version 3, and not sealed.
+std::optional<messages::result<actors::checkpoint, std::string>> read_streamed_checkpoint(
+    const std::shared_ptr<optimizers::state_file>& file, std::size_t nodes,
+    const swarm_names& swarm, data_names* recorded);
+
 /// Any bytes give a checkpoint, of version 1 to 3, or one sentence that says why not: of another
 /// swarm, cut, changed. Nothing is allocated for a length before its bytes are there.
 /// `recorded`, unless null, gets the names that the checkpoint holds.

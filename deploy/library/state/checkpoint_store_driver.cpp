@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/system/pending_file_driver.hpp"
+#include "actors/system/state_file_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -107,9 +108,31 @@ std::string checkpoint_store::keep_newer(messages::round_number start) const {
   return found + "; it is kept as " + kept.string() + (old ? ", for --resume" : "");
 }
 
+optimizers::state_file_factory checkpoint_store::state_files() const {
+  const auto place = actors::place_of(path_);
+  if (key_ || place.as_it_is) return {};
+  return [folder = place.path.parent_path()] { return actors::temporary_state_file(folder); };
+}
+
+checkpoint_store checkpoint_store::at(std::filesystem::path path) const {
+  auto other = *this;
+  other.path_ = std::move(path);
+  return other;
+}
+
 std::string checkpoint_store::write(const actors::checkpoint& what) const try {
+  if (!key_ && !what.state_rests.empty()) {
+    actors::pending_file file(path_, actors::pending_file::reader::expected);
+    const auto problem = file.write_pieces(
+        [&](const auto& take) { return stream_checkpoint(what, swarm_.now, names_, take); });
+    return problem.empty() ? file.publish(true) : problem;
+  }
   auto bytes = checkpoint_bytes(what, swarm_.now, names_);
   if (key_) bytes = messages::seal_file(bytes, *key_, fresh_salt());
+  if (key_ && bytes.size() > std::numeric_limits<std::uint32_t>::max())
+    return path_.string() +
+           ": a sealed checkpoint above 4 GiB could not be read again; split the model, or do not "
+           "seal it";
   if (!passphrase_.empty()) bytes = messages::with_salt(bytes, salt_);
   return actors::pending_file(path_, actors::pending_file::reader::expected).replace_with(bytes);
 } catch (const std::bad_alloc&) {
@@ -118,11 +141,17 @@ std::string checkpoint_store::write(const actors::checkpoint& what) const try {
 
 messages::result<actors::checkpoint, std::string> checkpoint_store::read(
     const std::filesystem::path& from, data_names* recorded) const {
-  auto bytes = read_whole(from);
-  if (!bytes) return failure{bytes.error()};
   const auto refused = [&from](const std::string& why) {
     return failure{from.string() + ": " + why};
   };
+  if (const auto file = key_ || streamed_ == 0 ? nullptr : actors::open_state_file(from);
+      file && file->size() > optimizers::state::in_memory_max) {
+    auto read = read_streamed_checkpoint(file, streamed_, swarm_, recorded);
+    if (read && !*read) return refused(read->error());
+    if (read) return *std::move(read);
+  }
+  auto bytes = read_whole(from);
+  if (!bytes) return failure{bytes.error()};
   // Decrypting copies the file, and so does taking it apart.
   if (const auto shortage = optimizers::check_memory(bytes->size() * (key_ ? 2 : 1))) {
     return refused("reading it " + to_string(*shortage));

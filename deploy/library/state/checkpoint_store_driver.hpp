@@ -38,6 +38,16 @@ class checkpoint_store {
   /// From now on, `read` accepts an intact checkpoint of any swarm.
   void accept_any_swarm() { swarm_.all_may_differ = true; }
 
+  /// From now on `read` leaves the large states of nodes in the file: see `state_rests`.
+  void stream_states(const swarm_options& options) {
+    streamed_ = options.program.enabled() ? 0 : options.nodes;
+  }
+  /// Where large states wait for their checkpoint. Empty if that is sealed: no file may hold them
+  /// in the clear.
+  [[nodiscard]] optimizers::state_file_factory state_files() const;
+  /// The same store, writing to another file.
+  [[nodiscard]] checkpoint_store at(std::filesystem::path path) const;
+
   /// The names that `write` records from now on.
   void record(data_names names) { names_ = std::move(names); }
 
@@ -57,6 +67,7 @@ class checkpoint_store {
   swarm_names swarm_;
   data_names names_;
   bool writes_ = false;
+  std::size_t streamed_ = 0;
   std::string section_ = "checkpoint";             ///< The one that names the key, for messages.
   std::shared_ptr<const messages::file_key> key_;  ///< Null: in the clear.
   std::string passphrase_;                         ///< From which `key_` is made with `salt_`.

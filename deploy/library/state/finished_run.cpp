@@ -71,8 +71,9 @@ std::optional<std::string> finished_before(const swarm_options& options,
     if (auto finished = finished_by_report(options, *report)) return finished;
   }
   if (!checkpoint || options.program.enabled()) return std::nullopt;
-  const auto store = checkpoint_store::of(options);
+  auto store = checkpoint_store::of(options);
   if (!store) return std::nullopt;
+  store->stream_states(options);
   const auto last = store->read(*checkpoint);
   if (!last || last->round.value < options.rounds.max) return std::nullopt;
   return "the run is over: " + *checkpoint + " is from round " + std::to_string(last->round.value);

@@ -1,3 +1,4 @@
+#include <array>
 #include "deploy/config/key.hpp"
 #include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
@@ -48,12 +49,30 @@ value<std::vector<host_options>> hosts() {
                       "Like `data.columns`, for this host's table. For example, `[height: 0.01]` "
                       "converts centimetres if the other hosts use metres.");
   columns.required = false;
+  static constexpr std::array<quantity::unit, 5> units{
+      {{"B", 1}, {"MB", 1'000'000}, {"MiB", 1 << 20}, {"GB", 1'000'000'000}, {"GiB", 1 << 30}}};
+  static constexpr quantity sizes{"size", units, "", std::int64_t{1} << 50U};
+  const value<std::uint64_t> size{
+      "size", "such as 512MiB or 4GiB",
+      [](const node& from, const std::filesystem::path&, std::uint64_t& into) {
+        std::int64_t bytes = 0;
+        auto wrong = read_quantity_node(from, sizes, 1, bytes);
+        into = static_cast<std::uint64_t>(bytes);
+        return wrong;
+      },
+      [](const std::uint64_t& bytes) {
+        return print_quantity(static_cast<std::int64_t>(bytes), sizes);
+      }};
+  auto memory = part("memory", size, &host_options::memory,
+                     "The memory that the host may use. Without it, the host uses what is "
+                     "available to its process.");
+  memory.required = false;
   return list(
       record<host_options>(
           {part("name", text(64, false), &host_options::name, "The name of the host."), address,
            part("nodes", whole<std::size_t>(0, 10'000'000), &host_options::nodes,
                 "The number of nodes that the host runs."),
-           peer, membership, role, gateway, data, columns},
+           peer, membership, role, gateway, data, columns, memory},
           [](const host_options&) { return std::string(); }),
       0, 1000);
 }

@@ -10,12 +10,6 @@ namespace starling::deploy {
 
 namespace {
 
-[[noreturn]] void throw_host_error(const host_error& wrong) {
-  if (wrong.flag.empty() && wrong.key.empty())
-    throw attributed_error<std::runtime_error>(wrong.cause, wrong.why);
-  throw invalid_swarm(wrong.flag.empty() ? wrong.key : wrong.flag, wrong.why, wrong.cause);
-}
-
 void show_connections(run_state& state, const actors::plan& run) {
   state.show_metrics(std::make_shared<actors::host_metrics>(run.between_hosts));
 }

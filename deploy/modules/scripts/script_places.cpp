@@ -9,6 +9,7 @@
 #include "deploy/config/key.hpp"
 #include "optimizers/core/gradient/gradient_learner.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
 
 namespace starling::deploy {
 
@@ -59,6 +60,7 @@ nlohmann::json run_for_script(const swarm_options& options, const run_wishes& wi
       options.script.steps_given || !keys_set(options, "strategy.local_steps").empty();
   return {{"script", absolute(options.script.file).string()},
           {"nodes", options.nodes},
+          {"parts", options.split.parts},
           {"rounds", options.rounds.max},
           {"seed", options.seed},
           {"config", config_for_script(options.script)},
@@ -77,12 +79,22 @@ nlohmann::json run_for_script(const swarm_options& options, const run_wishes& wi
 
 }  // namespace
 
+std::size_t threads_of_script(std::size_t processes) {
+  const char* given = std::getenv("OMP_NUM_THREADS");
+  const std::size_t most = given != nullptr ? std::strtoul(given, nullptr, 10) : 0;
+  const auto share = std::max<std::size_t>(1, optimizers::usable_cores() / processes);
+  return most > 0 ? std::min(most, share) : share;
+}
+
 std::vector<nlohmann::json> script_places(const swarm_options& options, const run_wishes& wishes) {
   const auto own = nodes_of_process(options, wishes);
   if (own.count > 0 && !own.data.empty() && own.count % own.data.size() != 0) {
     throw invalid_swarm("script.data", std::to_string(own.count) + " nodes cannot share " +
                                            std::to_string(own.data.size()) + " sites' data evenly");
   }
+  if (own.data.size() > 1 && own.count / own.data.size() % options.split.parts != 0)
+    throw invalid_swarm("script.data",
+                        "only stage 0 reads data (accepted: one path for each pipeline)");
   if (own.count > 0 && own.data.empty() && !options.data_name.empty()) {
     throw invalid_swarm("data.name", "the script would get no data\nhint: add --data " +
                                          (wishes.host ? "FILE" : options.data_name + "=FOLDER"));

@@ -16,4 +16,7 @@ namespace starling::deploy {
 /// Throws: invalid_swarm.
 std::vector<nlohmann::json> script_places(const swarm_options& options, const run_wishes& wishes);
 
+/// The cores are divided among the processes that work at once, and never exceed OMP_NUM_THREADS.
+std::size_t threads_of_script(std::size_t processes);
+
 }  // namespace starling::deploy

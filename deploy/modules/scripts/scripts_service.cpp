@@ -22,14 +22,6 @@ namespace {
 
 using actors::script_process;
 
-/// The cores are divided among the processes that work at once, and never exceed OMP_NUM_THREADS.
-std::size_t threads_of_script(std::size_t processes) {
-  const char* given = std::getenv("OMP_NUM_THREADS");
-  const std::size_t most = given != nullptr ? std::strtoul(given, nullptr, 10) : 0;
-  const auto share = std::max<std::size_t>(1, optimizers::usable_cores() / processes);
-  return most > 0 ? std::min(most, share) : share;
-}
-
 /// A defence bounds honest sites with uneven data too, and that must not pass for the plain mean.
 std::string bounded_figures_warning(const run_result& result) {
   double examples = 0, loss = 0;

@@ -8,6 +8,7 @@
 """
 from starling import _native
 from starling import privacy as privacy  # noqa: F401
+from starling import split as split  # noqa: F401
 from starling.agent import Agent, Link, sea_decrypt, sea_encrypt
 from starling.aggregation import aggregate
 from starling.client import Client, NumPyClient

@@ -7,6 +7,7 @@
 
 #include "messages/assertion.hpp"
 #include "messages/types/random.hpp"
+#include "optimizers/core/machine/workspace.hpp"
 
 namespace starling::optimizers {
 
@@ -70,6 +71,9 @@ proposal gradient_learner::propose(messages::round_number round) {
     examples += positions.size() + sampling_.expected_batch;
   }
   worked_ += messages::sample_count{examples};
+  // The aggregate takes its place. Beside a round of such a model, fresh pages cost little.
+  constexpr std::size_t kept_gradient_max = std::size_t{1} << 26U;
+  if (adopted_.size() > kept_gradient_max) gradient_workspace::release(adopted_.size());
   return {.parameters = std::move(parameters),
           .base = adopted_,
           .samples = messages::sample_count{examples_.size()},
@@ -105,7 +109,7 @@ evaluation gradient_learner::evaluate() const {
 }
 
 bool gradient_learner::exchange(state& s) {
-  s.exchange(adopted_.mutate());
+  s.reading() ? s.exchange(adopted_.mutate()) : s.write(adopted_.bytes());
   s.exchange(worked_);
   batches_.exchange(s);
   rule_->exchange(s, adopted_.size());

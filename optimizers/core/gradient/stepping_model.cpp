@@ -1,7 +1,9 @@
 #include "optimizers/core/gradient/stepping_model.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cmath>
+#include <limits>
 #include <utility>
 
 #include "optimizers/core/machine/workspace.hpp"
@@ -26,6 +28,52 @@ void add_share(bool is_first, float share, const float* part, std::span<float> s
   for (std::size_t k = 0; k < sum.size(); ++k) sum[k] += share * part[k];
 }
 
+/// More numbers than these are not spent on a whole gradient for each micro-batch.
+constexpr std::size_t side_by_side_numbers_max = std::size_t{1} << 23U;
+
+/// Adds each piece of a micro-batch's gradient to `sum` right after the same piece of the
+/// micro-batch before it, so the additions keep their order. Returns the mean loss.
+double accumulate_in_pieces(const model& learned, std::span<const float> parameters,
+                            const batch& examples, std::size_t parts, const side_by_side& threads,
+                            std::span<float> sum) {
+  std::vector<std::atomic<std::uint32_t>> pieces_added(parts);
+  std::vector<double> losses(parts);
+  std::atomic<std::size_t> next = 0;  // so that a thread waits only for one that is running
+  const auto begin = [&](std::size_t i) { return i * examples.size() / parts; };
+  const auto share = [&](std::size_t i) {
+    return static_cast<float>(begin(i + 1) - begin(i)) / static_cast<float>(examples.size());
+  };
+  const auto work = [&](std::size_t /*any*/) {
+    const std::size_t i = next++;
+    auto& added = pieces_added[i];
+    const gradient_sink add = [&](float* place, std::span<const float> piece) {
+      if (i > 0) pieces_added[i - 1].wait(added);
+      add_share(i == 0, share(i), piece.data(), {place, piece.size()});
+      ++added;
+      added.notify_all();
+    };
+    try {
+      const auto some = examples.slice(begin(i), begin(i + 1) - begin(i));
+      auto loss = learned.gradient_in_pieces(parameters, some, sum, add);
+      if (!loss) {
+        const float_workspace<stepping_model> whole(sum.size());
+        loss = learned.gradient(parameters, some, whole.values());
+        add(sum.data(), whole.values());
+      }
+      losses[i] = *loss;
+    } catch (...) {
+      added = std::numeric_limits<std::uint32_t>::max();
+      added.notify_all();
+      throw;
+    }
+  };
+  if (threads) threads(parts, work);
+  while (next < parts) work(0);
+  double loss = 0;
+  for (std::size_t i = 0; i < parts; ++i) loss += static_cast<double>(share(i)) * losses[i];
+  return loss;
+}
+
 }  // namespace
 
 stepping_model::stepping_model(std::shared_ptr<const model> whole, options o)
@@ -41,12 +89,15 @@ double stepping_model::accumulate(std::span<const float> parameters, const batch
   const std::size_t n = examples.size();
   const std::size_t parts = std::min(o_.micro_batches, n);
   const std::size_t d = gradient.size();
-  if (parts <= 1) {
-    const double loss = whole_->gradient(parameters, examples, gradient);
+  const std::size_t numbers = (o_.threads ? parts - 1 : 1) * d;
+  if (parts <= 1 || numbers > side_by_side_numbers_max) {
+    const double loss = parts <= 1 ? whole_->gradient(parameters, examples, gradient)
+                                   : accumulate_in_pieces(*whole_, parameters, examples, parts,
+                                                          o_.threads, gradient);
     then({0, d});
     return loss;
   }
-  const float_workspace<stepping_model> others((o_.threads ? parts - 1 : 1) * d);
+  const float_workspace<stepping_model> others(numbers);
   std::vector<double> losses(parts);
   const auto begin = [&](std::size_t i) { return i * n / parts; };
   const auto work = [&](std::size_t i, std::span<float> to) {

@@ -19,7 +19,7 @@ using side_by_side =
 /// longer than asked for, and what is observed follows what batches show.
 ///
 /// The gradient is the same however many threads there are.
-/// Memory: d numbers, and with threads d for each micro-batch, of the calling thread.
+/// Memory: at most 32 MiB, or else the gradient of one layer for each thread.
 /// Thread safety: none; one node calls it.
 class stepping_model final : public model {
  public:

@@ -11,6 +11,7 @@
 #include "optimizers/core/kernels/halves.hpp"
 #include "optimizers/core/kernels/product_path.hpp"
 #include "optimizers/core/layers/arena.hpp"
+#include "optimizers/core/layers/gradient_sink.hpp"
 #include "optimizers/core/layers/parameter_block.hpp"
 
 namespace starling::optimizers {
@@ -62,6 +63,8 @@ class layer {
     /// Not null: each example's gradient is recorded here, with `gradient` as its target, and
     /// nothing is added. Only a layer that `records_examples` receives it.
     example_gradients* per_example = nullptr;
+    /// Not null: it gets the gradient, and nothing is added. Only for a layer that `feeds_sink`.
+    const gradient_sink* sink = nullptr;
   };
 
   virtual ~layer() = default;
@@ -92,6 +95,7 @@ class layer {
   /// Whether the layer keeps the examples of a batch apart, and records the gradients of any
   /// parameters in `step_back::per_example`. If not, private training passes one example at a time.
   [[nodiscard]] virtual bool records_examples() const { return false; }
+  [[nodiscard]] virtual bool feeds_sink() const { return false; }
 
   [[nodiscard]] std::size_t dimension() const;
 };

@@ -95,6 +95,11 @@ class float_workspace {
 
   [[nodiscard]] std::span<float> values() const { return {buffer_->data(), count_}; }
 
+  /// Frees an idle buffer that has served for `count` floats.
+  static void release(std::size_t count) {
+    *workspace<std::vector<float>, Use>(count) = std::vector<float>();
+  }
+
  private:
   workspace<std::vector<float>, Use> buffer_;
   std::size_t count_;

@@ -9,6 +9,7 @@
 #include "messages/text/printable.hpp"
 #include "messages/types/content_hash.hpp"
 #include "optimizers/core/data/whole_file.hpp"
+#include "optimizers/core/model_files/safetensors_header.hpp"
 
 namespace starling::optimizers {
 
@@ -20,15 +21,20 @@ constexpr const char* metadata_version_key = "metadata_version";
 constexpr const char* tensor_order_key = "tensor_order";
 constexpr const char* metadata_version_now = "2";
 
-/// A line `"NAME" F32 [3,2]` for each tensor, then the numbers of each.
-std::string hash_of_tensors(const std::vector<parameter_block>& blocks,
-                            std::span<const float> parameters) {
+/// A line `"NAME" F32 [3,2]` for each tensor. The numbers of each follow in the hash.
+messages::content_hash hash_of_names(const std::vector<parameter_block>& blocks) {
   using nlohmann::json;
   messages::content_hash hash;
   for (const parameter_block& block : blocks) {
     const auto line = json(block.name).dump() + " F32 " + json(block.shape).dump() + '\n';
     hash.add(std::as_bytes(std::span(line)));
   }
+  return hash;
+}
+
+std::string hash_of_tensors(const std::vector<parameter_block>& blocks,
+                            std::span<const float> parameters) {
+  auto hash = hash_of_names(blocks);
   for (const parameter_block& block : blocks) {
     hash.add(std::as_bytes(parameters.subspan(block.offset, block.size())));
   }
@@ -134,6 +140,35 @@ std::optional<std::string> check_hashes(safetensors_model& file,
     metadata.erase(key);
   }
   return std::nullopt;
+}
+
+std::optional<std::string> check_file_hashes(const std::filesystem::path& path,
+                                             safetensors_header& header) {
+  constexpr std::size_t piece_bytes = std::size_t{4} << 20U;
+  safetensors_model file{header.metadata, {}, {}};
+  const auto expected = file.metadata.extract(content_hash_key);
+  for (const auto& one : header.tensors) file.layout.push_back({one.name, one.begin, one.shape});
+  if (expected &&
+      std::ranges::all_of(header.tensors, [](const auto& one) { return one.dtype == "F32"; })) {
+    const auto blocks =
+        file.metadata.contains(tensor_order_key) ? in_written_order(file) : file.layout;
+    auto hash = hash_of_names(blocks);
+    for (const auto& block : blocks) {
+      const auto size = block.size() * sizeof(float);
+      for (std::size_t at = 0; at < size; at += piece_bytes) {
+        const auto piece = read_part(path, header.data_offset + block.offset + at,
+                                     std::min(piece_bytes, size - at));
+        if (!piece) return piece.error();
+        hash.add(std::as_bytes(std::span(*piece)));
+      }
+    }
+    if (hash.hex() != expected.mapped())
+      return "the file is damaged or was edited: its tensors do not match its content_hash. Copy "
+             "it again";
+  }
+  auto why = check_hashes(file, {});
+  header.metadata = std::move(file.metadata);
+  return why;
 }
 
 messages::result<std::string, std::string> embedder_hash(const std::filesystem::path& file) {

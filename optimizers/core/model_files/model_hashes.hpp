@@ -25,6 +25,10 @@ void add_hashes(std::map<std::string, std::string>& metadata,
 /// Returns why the file must be rejected, if it must.
 std::optional<std::string> check_hashes(safetensors_model& file, const std::string& converted_from);
 
+/// The same for a file on disk, which it reads in pieces.
+std::optional<std::string> check_file_hashes(const std::filesystem::path& path,
+                                             struct safetensors_header& header);
+
 /// What a run's folder calls the file of the layer `embed_text onnx`.
 inline constexpr const char* embedder_file_name = "embedder.onnx";
 

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "messages/types/random.hpp"
 #include "optimizers/core/data/dataset.hpp"
 #include "optimizers/core/layers/clipping.hpp"
+#include "optimizers/core/layers/gradient_sink.hpp"
 #include "optimizers/core/layers/parameter_block.hpp"
 #include "optimizers/strategy.hpp"
 
@@ -63,6 +65,14 @@ class model {
                                          const batch& /*examples*/, const clipping& /*how*/,
                                          std::span<float> /*sum*/) const {
     return false;
+  }
+
+  /// As `gradient`, but it goes to `sink` in pieces, which are the same in every call, and `whole`
+  /// is not touched. Returns nothing if the model cannot do that.
+  [[nodiscard]] virtual std::optional<double> gradient_in_pieces(
+      std::span<const float> /*parameters*/, const batch& /*examples*/, std::span<float> /*whole*/,
+      const gradient_sink& /*sink*/) const {
+    return std::nullopt;
   }
 };
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "optimizers/core/model_files/safetensors_header.hpp"
+#include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/datasets/text/json_settings.hpp"
 
 namespace starling::optimizers {
@@ -230,7 +231,7 @@ tokenizer_or_error read_tokenizer(const std::filesystem::path& path) try {
   std::error_code unknown;
   if (!std::filesystem::exists(path, unknown)) throw bad_settings(no_such_folder);
   const bool is_folder = std::filesystem::is_directory(path, unknown);
-  auto saved = read_safetensors_header(is_folder ? path / "model.safetensors" : path);
+  auto saved = read_safetensors_header(model_files_in(path).front());
   const bool of_run = saved && saved->metadata.contains("stack");
   auto tokenizer =
       parse_tokenizer(of_run ? std::move(saved->metadata)

@@ -151,22 +151,31 @@ messages::result<messages::tensor, std::string> read_gpt2_weights(const fs::path
       std::ranges::any_of(layout.tensors, [](const auto& t) { return !t.adapters.empty(); });
   auto out = adapted ? initial_parameters(of, 1) : messages::tensor::uninitialised(of.dimension());
   const auto numbers = out.mutate();
-  for (const auto& one : layout.tensors) {
-    read_located(found.at(one.name), numbers.subspan(one.block.offset, one.block.size()));
-  }
-  if (const auto head = found.find("lm_head.weight"); head != found.end()) {
-    const auto& embedding = layout.tensors.front().block;
-    std::vector<float> copy(embedding.size());
-    read_located(head->second, copy);
-    if (!std::ranges::equal(copy, numbers.subspan(embedding.offset, embedding.size()))) {
-      reject_tensor(head->second, "differs from wte.weight; only tied embeddings are supported");
-    }
-  }
+  read_gpt2_tensors(folder, layout, [&](const parameter_block& block) {
+    return numbers.subspan(block.offset, block.size());
+  });
   return out;
 } catch (const bad_weights& why) {
   return messages::failure{std::string(why.what())};
 } catch (const bad_settings& why) {
   return messages::failure{folder.string() + ": " + why.what()};
+}
+
+void read_gpt2_tensors(const fs::path& folder, const gpt2_layout& layout,
+                       const std::function<std::span<float>(const parameter_block&)>& place_of) {
+  const auto found = locate_tensors(folder);
+  check_tensors(folder, found, layout);
+  for (const auto& one : layout.tensors) {
+    if (const auto place = place_of(one.block); !place.empty())
+      read_located(found.at(one.name), place);
+  }
+  const auto head = found.find("lm_head.weight");
+  const auto embedding = place_of(layout.tensors.front().block);
+  if (head == found.end() || embedding.empty()) return;
+  std::vector<float> copy(embedding.size());
+  read_located(head->second, copy);
+  if (!std::ranges::equal(copy, embedding))
+    reject_tensor(head->second, "differs from wte.weight; only tied embeddings are supported");
 }
 
 std::string gpt2_weights_fingerprint(const fs::path& folder) try {

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -26,6 +27,10 @@ messages::result<std::set<std::string>, std::string> parse_weight_index(std::str
 ///         before the headers have shown that all tensors are there.
 messages::result<messages::tensor, std::string> read_gpt2_weights(
     const std::filesystem::path& folder, const model& of, const gpt2_layout& layout);
+
+/// The same for those tensors only for which `place_of` returns room. Throws: std::runtime_error.
+void read_gpt2_tensors(const std::filesystem::path& folder, const gpt2_layout& layout,
+                       const std::function<std::span<float>(const parameter_block&)>& place_of);
 
 /// Returns a hash of the first numbers of every tensor: enough to tell two trained models apart,
 /// and the same however the tensors are named and sharded. Empty where they cannot be read.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "optimizers/core/model_files/safetensors_header.hpp"
+#include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/networks/pretrained/gpt2_weights.hpp"
@@ -18,8 +19,7 @@ namespace {
 using messages::failure;
 
 std::filesystem::path saved_file(const std::filesystem::path& path) {
-  std::error_code unknown;
-  return std::filesystem::is_directory(path, unknown) ? path / "model.safetensors" : path;
+  return model_files_in(path).front();
 }
 
 messages::result<std::vector<std::string>, std::string> read_stack(

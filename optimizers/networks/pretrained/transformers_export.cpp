@@ -7,6 +7,8 @@
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/datasets/text/tokenizer_export.hpp"
+#include "optimizers/inference/model/model_notes.hpp"
+#include "optimizers/networks/build_network.hpp"
 #include "optimizers/networks/pretrained/gpt2_config.hpp"
 #include "optimizers/networks/pretrained/gpt2_layout.hpp"
 
@@ -60,6 +62,44 @@ messages::result<std::map<std::string, std::string>, std::string> to_transformer
   files["config.json"] = gpt2_config_json(layout->shape, (*tokenizer)->end_of_text());
   files["model.safetensors"] = gpt2_weights_file(*layout, model.parameters.values());
   return files;
+}
+
+void for_each_transformers_file(const stored_model& stored, const model_file_visitor& visit) {
+  auto metadata = stored.metadata();
+  const auto value_of = [&](auto read) {
+    if (!read) throw std::runtime_error(stored.folder().string() + ": " + read.error());
+    return *std::move(read);
+  };
+  const auto number = [&](const char* key) {
+    return std::min<std::size_t>(std::strtoull(metadata[key].c_str(), nullptr, 10), elements_max);
+  };
+  auto notes = value_of(read_model_notes(stored.metadata(), number("features")));
+  const auto layout = gpt2_layout_of(*value_of(build_network(
+      notes.stack, notes.shape, number("features"), number("outputs"), loss_kind::cross_entropy)));
+  if (!layout)
+    throw std::runtime_error(
+        "the model does not have the layers of GPT-2; use --format safetensors");
+  const auto tokenizer =
+      value_of(to_tokenizer(notes.tokenizer ? byte_pairs::of(notes.tokenizer)
+                                            : byte_pairs(std::move(notes.token_pairs))));
+
+  std::vector<parameter_block> blocks;  // the offset is the place in `layout`
+  for (const auto& one : layout->tensors)
+    blocks.push_back({"transformer." + one.name, blocks.size(), one.block.shape});
+  const auto read = [&](const parameter_block& block, std::span<float> into) {
+    auto one = layout->tensors[block.offset];
+    stored.read(one.block, into);
+    std::vector<float> adapters;
+    for (auto& adapter : one.adapters) {
+      adapter.offset = adapters.size();
+      adapters.resize(adapter.offset + adapter.size());
+      stored.read(adapter, std::span(adapters).subspan(adapter.offset));
+    }
+    if (!adapters.empty()) merge_adapters(one, adapters, into);
+  };
+  visit("config.json", gpt2_config_json(layout->shape, tokenizer->end_of_text()));
+  for (const auto& [name, content] : files_of(*tokenizer)) visit(name, content);
+  for_each_shard(blocks, read, {{"format", "pt"}}, {}, visit);
 }
 
 bool is_transformers_export(const std::filesystem::path& folder) {

@@ -136,8 +136,16 @@ void chain::backward(const step& s, const step_back& d) const {
       float* below = i == 0 ? d.input_deltas : deltas[turn];
       const bool same = p.in_place && above == deltas[1 - turn];
       if (same) below = deltas[1 - turn];
-      p.what->backward(step_of(i, s, passing),
-                       {above, below, d.gradient + p.parameters, d.per_example});
+      float* const target = d.gradient + p.parameters;
+      if (d.sink == nullptr || p.what->feeds_sink()) {
+        p.what->backward(step_of(i, s, passing), {above, below, target, d.per_example, d.sink});
+      } else {
+        const arena::scope until_taken(*s.scratch);
+        const std::span piece(s.scratch->take(p.dimension), p.dimension);
+        std::ranges::fill(piece, 0.0F);
+        p.what->backward(step_of(i, s, passing), {above, below, piece.data()});
+        (*d.sink)(target, piece);
+      }
       if (!same) turn = 1 - turn;
       above = below;
     }

@@ -24,6 +24,7 @@ class chain final : public layer {
   [[nodiscard]] double flops() const override;
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
   [[nodiscard]] bool records_examples() const override;
+  [[nodiscard]] bool feeds_sink() const override { return !storage_.halves; }
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
 

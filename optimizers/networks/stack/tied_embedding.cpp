@@ -76,21 +76,24 @@ void tied_embedding::backward(const step& s, const step_back& d) const {
   const step inner = of_body(s);
   float* const above = s.scratch->take(shape.examples * width_);
   float* const below = s.scratch->take(shape.examples * width_);
+  float* const gradient = d.sink != nullptr ? s.scratch->take(words_dimension_) : d.gradient;
+  if (d.sink != nullptr) std::fill_n(gradient, words_dimension_, 0.0F);
   if (s.products == kernels::product_path::float32) {
     layer_input_deltas(shape, d.output_deltas, s.parameters, above);
-    add_weight_gradient(shape, 1, d.output_deltas, inner.outputs, 1, d.gradient);
+    add_weight_gradient(shape, 1, d.output_deltas, inner.outputs, 1, gradient);
   } else {
     multiply_on_path(s.products,
                      {{shape.examples, width_, tokens_}, d.output_deltas, s.parameters, above});
     multiply_on_path(s.products, {.shape = {tokens_, width_, shape.examples},
                                   .a = d.output_deltas,
                                   .b = inner.outputs,
-                                  .c = d.gradient,
+                                  .c = gradient,
                                   .a_transposed = true,
                                   .adds = true});
   }
-  body_->backward(inner, {above, below, d.gradient + words_dimension_});
-  words_.backward(of_words(s), {below, d.input_deltas, d.gradient});
+  body_->backward(inner, {above, below, d.gradient + words_dimension_, nullptr, d.sink});
+  words_.backward(of_words(s), {below, d.input_deltas, gradient});
+  if (d.sink != nullptr) (*d.sink)(d.gradient, {gradient, words_dimension_});
 }
 
 }  // namespace starling::optimizers

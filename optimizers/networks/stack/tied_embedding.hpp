@@ -24,6 +24,7 @@ class tied_embedding final : public layer {
   [[nodiscard]] std::size_t kept() const override { return 2 * length_ * width_ + body_->kept(); }
   [[nodiscard]] bool keeps_numbers() const override { return body_->keeps_numbers(); }
   [[nodiscard]] double flops() const override;
+  [[nodiscard]] bool feeds_sink() const override { return body_->feeds_sink(); }
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;

@@ -17,7 +17,7 @@ bool has_word(const std::string& words, const std::string& word) {
 
 /// A plan can set `strategy.personal` and `data.where` since then.
 bool is_later(const deploy::key& one) {
-  return one.section == "script" ||
+  return one.section == "script" || one.section == "split" ||
          has_word(
              "data.name data.where rounds.monitor rounds.monitor_mode strategy.personal "
              "secure_aggregation.wide_statistics",

@@ -113,6 +113,10 @@ TEST_CASE("the bytes of every kind of message are those of docs/protocols/codec.
   CHECK(in_letter(bucket_packet{{3}, 2, {7}, tensor(1)}) == "9301029213940302c40107c40400000000");
   CHECK(in_letter(program_packet{{3}, 2, 1, shared_bytes(h.bytes())}) ==
         "930102921494030201" + model);
+  CHECK(in_letter(stage_packet{{3}, true, 2, 1, 0, 4, 5, 6, 0.0, 0.0, 0, tensor(1)}) ==
+        "93010292159c03c3020100040506cb0000000000000000cb000000000000000000c40400000000");
+  CHECK(in_letter(stage_status{{3}, false, 2, 1, 4, true, false, 5, 6, 7, {{{8}, 9}}}) ==
+        "93010292169b03c2020104c3c205060791920809");
 }
 
 TEST_CASE("whatever a message is made of is written and counted") {

@@ -42,9 +42,21 @@ inline std::vector<std::uint8_t> random_state(random_source& random, std::size_t
   return state;
 }
 
+inline content random_packet(std::size_t kind, round_number round, random_source& random,
+                             std::size_t size_max) {
+  if (kind == 21)
+    return stage_packet{.round = round,
+                        .attempt = any_magnitude(random),
+                        .values = random_tensor(random, size_max)};
+  if (kind == 22)
+    return stage_status{.round = round, .checkpoints = {{round, any_magnitude(random)}}};
+  return program_packet{round, any_magnitude(random), any_magnitude(random),
+                        shared_bytes(random_tensor(random, size_max).bytes())};
+}
+
 inline content random_content(random_source& random, std::size_t size_max) {
   const round_number round{any_magnitude(random)};
-  switch (random.below(std::variant_size_v<content>)) {
+  switch (const auto kind = random.below(std::variant_size_v<content>)) {
     case 0:
       return heartbeat{round};
     case 1: {
@@ -106,8 +118,9 @@ inline content random_content(random_source& random, std::size_t size_max) {
                            std::vector<std::uint8_t>(random.below(size_max + 1), 7),
                            random_tensor(random, size_max)};
     case 20:
-      return program_packet{round, any_magnitude(random), any_magnitude(random),
-                            shared_bytes(random_tensor(random, size_max).bytes())};
+    case 21:
+    case 22:
+      return random_packet(kind, round, random, size_max);
     default:
       return hand_over{round, random_state(random, size_max)};
   }

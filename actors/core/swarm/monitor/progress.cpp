@@ -73,7 +73,8 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
     return {};
   }
   if (report.what == member_report::kind::stopped) {
-    stopped_by_ = stop_reason::program_stopped;
+    stopped_by_ = plan_->split ? stop_reason::node_failed : stop_reason::program_stopped;
+    if (plan_->split) result_.detail = report.failure;
     return {};
   }
   const auto number = report.round.value;
@@ -325,7 +326,7 @@ progress::open_round* progress::find(std::uint64_t number) {
 /// How many members close a round: a quorum, but all of them in the last one.
 std::size_t progress::enough() const {
   if (tree() && live() == 0) return 1;  // the root alone
-  if (first_open_ == plan_->last_round()) return live();
+  if (first_open_ == plan_->last_round() || plan_->split) return live();
   const double share = plan_->options.rounds.quorum * static_cast<double>(plan_->nodes_here());
   return std::min(live(), static_cast<std::size_t>(std::max(1.0, std::ceil(share - 1e-9))));
 }

@@ -165,6 +165,8 @@ class progress {
   void close_front(messages::time_point now, std::vector<round_report>& closed);
   void judge(round_report& report, open_round& r);
   void judge_models(round_report& report, open_round& r);
+  /// Of a split model: takes the pipelines' own figures, and keeps the parts.
+  void judge_parts(round_report& report, open_round& r);
   void judge_personal_models(round_report& report, bool is_evaluated);
   /// Takes over what Python clients or programs have measured.
   void add_external_metrics(round_report& report, const open_round& r);

@@ -10,6 +10,7 @@
 #include "actors/core/plan/monitored_figure.hpp"
 #include "actors/core/plan/personal_history_driver.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "actors/core/reports/split_run.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 #include "messages/types/timer_table.hpp"
 
@@ -228,6 +229,7 @@ run_result progress::own_result() const {
   run_result r = result_;
   r.stopped_by = stopped_by_.value_or(stop_reason::interrupted);
   take_best(r);
+  if (plan_->split) plan_->split->complete(*plan_, node_models_, {last_evaluated_}, r);
   const bool sees_nodes = !plan_->program && !plan_->root_elsewhere() && (tree() || !plan_->home);
   const bool sees_all = sees_nodes && !(term_ && term_->from) && !r.per_round.empty() &&
                         r.per_round.front().round == 1;
@@ -257,7 +259,7 @@ run_result progress::own_result() const {
 
 /// Gives the saved model figures of its own, where those of the rounds are of other models.
 void progress::describe_model(run_result& into) const {
-  if (into.model.empty() || plan_->best_wins() || plan_->program) return;
+  if (into.model.empty() || plan_->best_wins() || plan_->program || plan_->split) return;
   const auto& measured = best_.model.empty() ? result_.model : best_.model;
   const bool replaced = !into.model.same_storage(measured);
   const bool claimed = models_differed_ && !plan_->evaluate;

@@ -70,10 +70,36 @@ void progress::drop_unusable(std::vector<verdict>& verdicts) {
   std::erase_if(verdicts, [&](const verdict& v) { return kind_of(v) != common; });
 }
 
+void progress::judge_parts(round_report& report, open_round& r) {
+  node_models_.assign(plan_->graph->nodes(), {});
+  std::vector<aggregation::weighted_claim> losses, accuracies;
+  std::set<std::size_t> pipelines;
+  for (auto& v : r.verdicts) {
+    node_models_[v.node.value] = std::move(v.model);
+    if (std::isnan(v.loss) || !pipelines.insert(v.node.value / plan_->options.split.parts).second)
+      continue;
+    losses.push_back({v.loss});
+    accuracies.push_back({v.accuracy});
+    report.loss_min = std::fmin(report.loss_min, v.loss);
+    report.loss_max = std::fmax(report.loss_max, v.loss);
+    report.accuracy_min = std::fmin(report.accuracy_min, v.accuracy);
+    report.accuracy_max = std::fmax(report.accuracy_max, v.accuracy);
+  }
+  if (!losses.empty()) {
+    const auto liars = std::min(plan_->liars_tolerated({report.round}), (losses.size() - 1) / 2);
+    report.loss = aggregation::bounded_mean(losses, liars);
+    report.accuracy = aggregation::bounded_mean(accuracies, liars);
+  }
+  result_.loss = report.loss;
+  result_.accuracy = report.accuracy;
+  result_.accuracy_min = report.accuracy_min;
+}
+
 void progress::judge_models(round_report& report, open_round& r) {
   std::sort(r.verdicts.begin(), r.verdicts.end(),
             [](const verdict& a, const verdict& b) { return a.node < b.node; });
   if (plan_->best_wins()) return judge_points(report, r);
+  if (plan_->split) return judge_parts(report, r);
   // A restarted node may report a round twice, and is still only one of the f.
   const auto same_node = [](const verdict& a, const verdict& b) { return a.node == b.node; };
   r.verdicts.erase(std::unique(r.verdicts.begin(), r.verdicts.end(), same_node), r.verdicts.end());

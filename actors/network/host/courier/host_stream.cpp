@@ -238,7 +238,8 @@ void host_stream::note_transfer(std::uint64_t bytes) {
       .backlog_bytes = 2 * (sizes.queue + budget_of(shared).long_window)};
   const auto seen =
       progress_.note(bytes, shared.between_hosts->rounds_closed, limit, peer_.io->now());
-  if (!seen.news.empty()) peer_.report(seen.news);
+  // Activations flow throughout a round.
+  if (!seen.news.empty() && !shared.split) peer_.report(seen.news);
   if (!shared.work) return;
   if (seen.slow) shared.work->note_slow_transfer();
   std::size_t first = 0;

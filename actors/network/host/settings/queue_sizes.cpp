@@ -48,7 +48,7 @@ queue_sizes queue_sizes_to(const plan& shared, std::size_t host) {
   const auto queue_max = shared.options.hosts.queue_max;
   auto sizes = queue_sizes_for(model_bytes_of(shared), senders_to(shared, host), queue_max);
   // Without a dimension, the largest message so far may have been only a heartbeat.
-  if (shared.dimension == 0) sizes.cache = std::max(sizes.cache, queue_max);
+  if (shared.dimension == 0 || shared.split) sizes.cache = std::max(sizes.cache, queue_max);
   return sizes;
 }
 

@@ -30,8 +30,6 @@
 
 namespace starling::deploy {
 
-namespace {
-
 std::uint16_t free_port() {
   const int s = socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in at{};
@@ -44,6 +42,8 @@ std::uint16_t free_port() {
   if (!bound) throw std::runtime_error("no free port");
   return ntohs(at.sin_port);
 }
+
+namespace {
 
 /// Runs `second` in a process of its own, until this one is done with `first`.
 void in_two_processes(const std::function<void()>& first, const std::function<void()>& second) {

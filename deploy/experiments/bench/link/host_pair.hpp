@@ -21,4 +21,7 @@ void with_host_pair(const host_pair_case& c, const std::function<void(exchange&)
 /// The same two processes with nothing of ours: CAF actors that send each other parcels.
 void with_bare_pair(const host_pair_case& c, const std::function<void(exchange&)>& measure);
 
+/// A TCP port on loopback.
+std::uint16_t free_port();
+
 }  // namespace starling::deploy

@@ -77,6 +77,7 @@ double estimate_member_bytes(const scaling_case& c, std::size_t members) {
 }  // namespace
 
 std::vector<measurement> bench_scaling(const scaling_case& c) {
+  if (!c.perceptron) return bench_split(c);
   for (const std::size_t members : c.members) {
     if (members > 0 && c.batch % members == 0) continue;
     throw invalid_swarm("--members", std::to_string(members) + " does not divide --batch, " +
@@ -113,6 +114,7 @@ std::vector<measurement> bench_scaling(const scaling_case& c) {
         estimate_member_bytes(c, members) / mebibyte,
         "computed: a model, an update and the moments", (2 + 2 / n) * model);
   }
+  std::ranges::move(bench_split(c), std::back_inserter(all));
   return all;
 }
 

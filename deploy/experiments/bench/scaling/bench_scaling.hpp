@@ -15,6 +15,13 @@ struct scaling_case {
   std::size_t rounds = 3;
   std::size_t megabits_per_second = 1000;  ///< What each member can send.
   std::size_t latency_microseconds = 500;
+
+  bool perceptron = true;
+  /// Of the split transformer: any of "speed", "cores" and "memory".
+  std::vector<std::string> groups{};
+  std::size_t width = 256;  ///< 1024 is `gpt-large`; the vocabulary is in proportion.
+  std::size_t tokens = 128;
+  std::size_t micro_batches = 64;  ///< Of one example each, in all pipelines together.
 };
 
 /// For each number of members: the time of a round, the speed-up over one member, traffic, and
@@ -22,5 +29,8 @@ struct scaling_case {
 ///
 /// Throws: invalid_swarm where a number of members does not divide the batch.
 std::vector<measurement> bench_scaling(const scaling_case& c);
+
+/// The transformer's share of that. "cores" and "memory" start this program again.
+std::vector<measurement> bench_split(const scaling_case& c);
 
 }  // namespace starling::deploy

@@ -39,6 +39,7 @@ class Sections(TypedDict, total=False):
     hosts: Section
     program: Section
     script: Section
+    split: Section
 
 
 class HostKeywords(TypedDict, total=False):

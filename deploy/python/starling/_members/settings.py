@@ -12,7 +12,8 @@ SHORTCUTS = ("nodes", "seed", "name")  # keys of the section `swarm`
 SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "environment", "model",
             "strategy", "data", "aggregation", "server", "exchange", "secure_aggregation",
             "privacy", "adversaries", "links", "population", "checkpoint", "compliance", "faults",
-            "evaluation", "supervision", "heartbeat", "radio", "hosts", "program", "script")
+            "evaluation", "supervision", "heartbeat", "radio", "hosts", "program", "script",
+            "split")
 
 
 def plain(value: Any, key: str = "a setting") -> Any:

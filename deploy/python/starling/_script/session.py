@@ -37,6 +37,9 @@ class Session:
 
     def __init__(self, client: ScriptClient) -> None:
         self.place: dict[str, Any] = link.place() or {}
+        if self.place.get("parts", 1) > 1:
+            raise ValueError("split.parts: a stage holds no whole model to attach; call "
+                             "starling.split.train instead")
         self.client, client.warn = client, self.warn
         client.is_private = self.place["private_rows"]
         self.final_model: Array | None = None

@@ -3,12 +3,38 @@
 #include <doctest/doctest.h>
 
 #include <cmath>
+#include <thread>
 
 #include "optimizers/core/models/catalogue.hpp"
 #include "optimizers/core/models/mlp.hpp"
+#include "optimizers/core/models/zoo.hpp"
 #include "optimizers/networks/build_network.hpp"
 
 using namespace starling::optimizers;
+
+TEST_CASE("stepping model: gradients that are added layer by layer have the same bits") {
+  decoder_shape shape{2, 64, 2, 4};
+  shape.vocabulary = 4'000;
+  constexpr std::size_t examples = 41, parts = 32;  // too many for a whole gradient each
+  for (const auto& storage :
+       {activation_storage{}, {.recompute = true}, {.halves = kernels::half_format::fp16}}) {
+    const auto net = *build_network(decoder_layers(shape), std::vector<std::size_t>{1, 4, 1}, 4, 50,
+                                    loss_kind::cross_entropy, {storage});
+    std::vector<float> parameters(net->dimension()), whole(parameters), in_pieces(parameters),
+        tokens(4 * examples);
+    starling::messages::random_source random(3);
+    net->initialise(parameters, random);
+    for (float& token : tokens) token = static_cast<float>(random.below(50));
+    const batch some{tokens, std::span(tokens).first(examples)};
+    const side_by_side backwards = [](std::size_t count, const auto& part) {
+      std::vector<std::jthread> threads;
+      while (count-- > 0) threads.emplace_back(part, count);
+    };
+    CHECK(stepping_model(net, {parts}).gradient(parameters, some, whole) ==
+          stepping_model(net, {parts, 0, backwards}).gradient(parameters, some, in_pieces));
+    CHECK((whole == in_pieces));
+  }
+}
 
 namespace {
 

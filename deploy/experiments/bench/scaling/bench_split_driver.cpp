@@ -1,0 +1,224 @@
+#include <fstream>
+#include <future>
+#include <thread>
+
+#include "actors/split/cut_choice.hpp"
+#include "actors/split/split_plan.hpp"
+#include "actors/system/child_driver.hpp"
+#include "actors/system/passing_folder_driver.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/experiments/bench/link/host_pair.hpp"
+#include "deploy/experiments/bench/scaling/bench_scaling.hpp"
+#include "deploy/experiments/bench/scaling/simulated_stages.hpp"
+#include "deploy/report/run_json.hpp"
+#include "optimizers/core/models/zoo.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+using command_words = std::vector<std::string>;
+
+/// Runs this program once for each command, all at the same time. Returns what each has printed.
+std::vector<std::string> run_together(std::vector<command_words> commands) {
+  std::vector<std::unique_ptr<actors::child>> children;
+  for (auto& words : commands) {
+    words.insert(words.begin(), std::filesystem::read_symlink("/proc/self/exe"));
+    auto started = actors::child::start(words, actors::child::lifetime::starting_thread);
+    if (!started) throw std::runtime_error(started.error());
+    children.push_back(*std::move(started));
+  }
+  std::vector<std::string> printed(children.size()), logs(children.size());
+  for (bool is_running = true; std::exchange(is_running, false);) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    for (std::size_t i = 0; i < children.size(); ++i) {
+      printed[i] += children[i]->read_out();
+      logs[i] += children[i]->read_err();
+      const auto status = children[i]->ended();
+      if (status > 0)
+        throw std::runtime_error("a process has ended with status " + std::to_string(*status) +
+                                 ": " + logs[i] + children[i]->read_err());
+      is_running = is_running || !status || children[i]->out() >= 0;
+    }
+  }
+  return printed;
+}
+
+class split_bench {
+ public:
+  explicit split_bench(const scaling_case& c) : c_(c) {}
+
+  std::vector<measurement> run() {
+    const auto has = [this](const char* group) { return std::ranges::count(c_.groups, group) > 0; };
+    if (has("cores")) two_cores();
+    if (!has("speed") && !has("memory")) return all_;
+    times_ = measure_stages(swarm(2, 1));
+    if (has("speed")) speed();
+    if (has("memory")) memory();
+    return all_;
+  }
+
+ private:
+  /// At most ten parts, where the number of members allows that.
+  static std::size_t parts_for(std::size_t members) {
+    auto parts = std::min<std::size_t>(10, members);
+    while (members % parts != 0) --parts;
+    return parts > 1 ? parts : members;
+  }
+
+  /// `batch`: of each pipeline.
+  [[nodiscard]] swarm_options swarm(std::size_t members, std::size_t batch) const {
+    swarm_options o;
+    o.nodes = members;
+    o.topology = topology::mesh{};
+    o.split.parts = parts_for(members);
+    optimizers::decoder_shape shape{24, c_.width, c_.width / 64, 2'048};
+    shape.vocabulary = shape.vocabulary * c_.width / 1'024;
+    o.model = model::network{optimizers::decoder_layers(shape)};
+    std::ofstream text(path("text.txt"));
+    for (std::size_t i = 0; i < 4'096; ++i) text << i * i << ' ';
+    o.data = dataset::text{path("text.txt"), c_.tokens, 0.2};
+    o.partition = partition::resampled{.examples = batch};  // all batches are full
+    o.strategy = strategy::adamw{
+        .learning_rate = 1e-4F, .work = {.batch = batch, .local_steps = 1, .micro_batches = batch}};
+    o.rounds.max = c_.rounds;
+    o.evaluation = {.every = 0, .samples = 1};
+    return o;
+  }
+
+  [[nodiscard]] std::string path(const std::string& name) const { return folder_.path() / name; }
+
+  /// Each process gets its own words after the swarm file.
+  [[nodiscard]] std::vector<run_result> run_swarm(const swarm_options& o,
+                                                  std::vector<command_words> processes) const {
+    std::ofstream(path("swarm.yaml")) << to_yaml(o);
+    for (auto& words : processes)
+      words.insert(words.begin(), {o.hosts.list.empty() ? "run" : "node", path("swarm.yaml"),
+                                   "--quiet", "--json=-"});
+    std::vector<run_result> results;
+    for (const auto& printed : run_together(std::move(processes)))
+      results.push_back(from_json(printed).value());
+    return results;
+  }
+
+  void add(std::size_t members, const char* basis, const std::vector<std::size_t>& cut,
+           const char* unit, double value, const char* limit_what, double limit) {
+    all_.push_back({"scaling",
+                    {{"model", json_text("transformer")},
+                     {"width", std::to_string(c_.width)},
+                     {"members", std::to_string(members)},
+                     {"basis", json_text(basis)}},
+                    unit,
+                    {value},
+                    limit_what,
+                    limit});
+    if (!cut.empty())
+      all_.back().parameters.emplace_back("blocks", '[' + actors::cut_text(cut) + ']');
+  }
+
+  void speed() {
+    const auto in_ms = [](const actors::stage_times& of) {
+      return std::chrono::duration<double, std::milli>(of.forward + of.backward).count();
+    };
+    add(1, "measured", {}, "ms for one block and micro-batch", in_ms(times_.block),
+        "the same for the embedding and the output layer", in_ms(times_.ends));
+    for (const auto members : c_.members) {
+      if (members == 1) continue;
+      const auto pipelines = members / parts_for(members);
+      const auto batch = (c_.micro_batches + pipelines - 1) / pipelines;
+      auto o = swarm(members, batch);
+      o.emulate.bandwidth_bits_per_second = c_.megabits_per_second * 1'000'000;
+      o.emulate.latency = std::chrono::microseconds(c_.latency_microseconds);
+      const double alone = unsplit_seconds(times_, batch * pipelines);
+      const auto n = static_cast<double>(members);
+      const auto even = simulate_round(o, times_);
+      add(members, "simulated", even.cut, "times as fast as one node", alone / even.seconds,
+          "computed: the nodes", n);
+      if (pipelines > 1) continue;
+      simulated_round worst;
+      for (std::size_t part = 0; part < members; ++part)
+        worst =
+            std::ranges::max(worst, simulate_round(o, times_, part), {}, &simulated_round::seconds);
+      add(members, "simulated", worst.cut, "times as fast with any one node at half speed",
+          alone / worst.seconds, "computed: the sum of the speeds", n - 0.5);
+    }
+  }
+
+  void two_cores() {
+    constexpr std::size_t batch = 16;
+    auto split = swarm(2, batch);
+    auto whole = swarm(1, batch);
+    // The first round allocates, and the last one evaluates.
+    split.rounds.max = whole.rounds.max = c_.rounds + 2;
+    const auto rate_of = [this](const run_result& result) {
+      std::vector<double> seconds;
+      for (std::size_t i = 1; i <= c_.rounds; ++i)
+        seconds.push_back(result.per_round.at(i).seconds);
+      return batch / median(seconds);
+    };
+    // Two cores share caches and memory, so both are busy while the stages are timed.
+    auto beside = std::async(std::launch::async, measure_stages, split);
+    const auto predicted = simulate_round(split, measure_stages(split));
+    beside.get();
+    split.split.blocks = predicted.cut;
+    const double together = rate_of(run_swarm(split, {{"--threads=2"}}).front());
+    const auto apart = run_swarm(whole, {{"--threads=1"}, {"--threads=1"}});
+    add(2, "measured", predicted.cut, "micro-batches per second of two stages", together,
+        "two independent runs with one thread each", rate_of(apart[0]) + rate_of(apart[1]));
+    add(2, "simulated", predicted.cut, "micro-batches per second of two stages",
+        batch / predicted.seconds, "the measured figure", together);
+  }
+
+  /// A process reaches its peak with far fewer micro-batches than a step may have.
+  void memory() {
+    const auto peak_of = [](const std::vector<run_result>& all) {
+      return static_cast<double>(
+          std::ranges::max(all, {}, &run_result::peak_rss_bytes).peak_rss_bytes);
+    };
+    const auto& model = times_.model;
+    const auto model_bytes = static_cast<double>(
+        sizeof(float) * (model.blocks * model.block.parameters + model.ends.parameters));
+    auto whole = swarm(1, 2);
+    whole.checkpoint = {1, path("checkpoint")};
+    const double alone = peak_of(run_swarm(whole, {{"--threads=2"}}));
+    add(1, "measured", {}, "MiB at the peak, with two threads and checkpoints", alone / (1 << 20),
+        "computed: one copy of the model", model_bytes / (1 << 20));
+    for (const auto members : c_.members) {
+      if (members == 1) continue;
+      auto o = swarm(members, std::min(c_.micro_batches, 2 * parts_for(members)));
+      o.split.blocks =
+          simulate_round(o, times_).cut;  // hosts that share cores cannot time themselves
+      o.checkpoint.every = 1;
+      o.hosts.start_within = o.hosts.finish_within = o.hosts.return_within = o.hosts.silence_max =
+          std::chrono::minutes(10);
+      std::vector<command_words> hosts;
+      for (std::size_t i = 0; i < members; ++i) {
+        const auto name = "host-" + std::to_string(members) + '-' + std::to_string(i);
+        const auto peer =
+            run_together({{"keygen", "--force", "-o", path(name)}}).front().substr(0, 64);
+        o.hosts.list.push_back(
+            {.name = name, .address = "127.0.0.1:" + std::to_string(free_port()), .peer = peer});
+        hosts.push_back({"--as", name, "--key", path(name), "--threads=1", "--set",
+                         "checkpoint.path=" + path(name + ".checkpoint")});
+      }
+      add(members, "measured", *o.split.blocks, "% of one node's peak memory at the largest host",
+          100 * peak_of(run_swarm(o, hosts)) / alone, "computed: equal parts",
+          100 / static_cast<double>(o.split.parts));
+    }
+  }
+
+  const scaling_case& c_;
+  actors::passing_folder folder_;
+  measured_stages times_;
+  std::vector<measurement> all_;
+};
+
+}  // namespace
+
+std::vector<measurement> bench_split(const scaling_case& c) {
+  if (c.width % 64 != 0)
+    throw invalid_swarm("--width", std::to_string(c.width) + " is not a multiple of 64");
+  return c.groups.empty() ? std::vector<measurement>() : split_bench(c).run();
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,83 @@
+"""One block of a split model, or its two ends, with an optimizer of its own."""
+from __future__ import annotations
+
+import io
+import time
+from typing import Any, Callable
+
+import torch
+
+
+def seed_for(seed: int, unit: int) -> None:
+    torch.default_generator.manual_seed((seed * 1_000_003 + unit) % 2**63)
+
+
+class Unit:
+    def __init__(self, modules: dict[str, torch.nn.Module]) -> None:
+        self.modules = modules
+        named: dict[torch.Tensor, str] = {}
+        for prefix, module in modules.items():
+            if any(getattr(one, "running_mean", None) is not None for one in module.modules()):
+                raise ValueError("a split model cannot have batch normalisation, whose statistics "
+                                 "need the whole batch; use layer or group normalisation")
+            for name, one in module.named_parameters(prefix):
+                named.setdefault(one, name)
+        self.parameters = list(named)
+        self.trained = {name: one for one, name in named.items() if one.requires_grad}
+        for name, value in self.trained.items():
+            if value.dtype != torch.float32 or value.device.type != "cpu":
+                raise ValueError(f"{name} is {value.dtype} on {value.device} (accepted: trained "
+                                 "parameters in float32 on the CPU)")
+        self.size = sum(one.numel() for one in self.trained.values())
+        self._stepped: list[Any] = []
+
+    def add_optimizer(self, optimizer: Callable[..., Any], scheduler: Callable[..., Any] | None
+                      ) -> None:
+        if self.trained:
+            made = optimizer(list(self.trained.values()))
+            self._stepped = [made, scheduler(made)] if scheduler else [made]
+
+    def gradients(self) -> list[torch.Tensor]:
+        return [one.grad for one in self.trained.values() if one.grad is not None]
+
+    def step(self, factor: float) -> None:
+        for gradient in self.gradients() if factor != 1 else ():
+            gradient.mul_(factor)
+        for one in self._stepped:
+            one.step()
+        self.clear()
+
+    def clear(self) -> None:
+        for one in self.trained.values():
+            one.grad = None
+
+    def save(self) -> memoryview:
+        torch.save([one.state_dict() for one in self._stepped], data := io.BytesIO())
+        return data.getbuffer()
+
+    def restore(self, data: bytes) -> None:
+        states = torch.load(io.BytesIO(data), weights_only=True)
+        if len(states) != len(self._stepped):
+            raise ValueError("the checkpoint was saved with another optimizer or scheduler")
+        for one, state in zip(self._stepped, states):
+            one.load_state_dict(state)
+
+    def profile(self, forward: Callable[[], torch.Tensor], timed: bool) -> list[int]:
+        """Returns its parameters, the trained ones, the numbers that it keeps, and nanoseconds."""
+        kept: dict[int, int] = {}
+
+        def count(tensor: torch.Tensor) -> torch.Tensor:
+            kept[tensor.untyped_storage().data_ptr()] = tensor.untyped_storage().nbytes() // 4
+            return tensor.detach()
+
+        with torch.autograd.graph.saved_tensors_hooks(count, lambda tensor: tensor):
+            forward()
+        for one in self.parameters:
+            kept.pop(one.untyped_storage().data_ptr(), None)
+        times = []
+        for _ in range(3 * timed):
+            began = time.perf_counter_ns()
+            torch.autograd.backward(forward().sum())
+            times.append(time.perf_counter_ns() - began)
+        size = sum(one.numel() for one in self.parameters)
+        return [size, self.size, sum(kept.values()), sorted(times)[1] if timed else 1 + size]

@@ -1,0 +1,67 @@
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/core/model_files/safetensors_header.hpp"
+
+// A model in several safetensors files: shards with Hugging Face's names and index, or the parts
+// that the hosts of a split model save. See docs/reference/model-file.md.
+
+namespace starling::optimizers {
+
+/// A larger model is saved in shards.
+inline constexpr std::size_t single_file_bytes_max = 4'000'000'000;
+
+using model_file_visitor = std::function<void(const std::string& name, std::string_view content)>;
+using tensor_source = std::function<void(const parameter_block& block, std::span<float> into)>;
+
+struct sharding {
+  std::string stem = "model";
+  std::size_t bytes_max = std::size_t{256} << 20U;  ///< Unless a single tensor is larger.
+};
+
+/// Makes STEM.safetensors, or else shards and their index. Memory: twice a shard.
+void for_each_shard(const std::vector<parameter_block>& blocks, const tensor_source& read,
+                    std::map<std::string, std::string> metadata, const sharding& how,
+                    const model_file_visitor& visit);
+
+/// A file itself. Of a folder: its model.safetensors, or else its shards, or else its parts. The
+/// first one has the model's metadata. Never empty.
+std::vector<std::filesystem::path> model_files_in(const std::filesystem::path& path);
+
+/// Reads a model one tensor at a time. All throw std::runtime_error, with the path.
+class stored_model {
+ public:
+  /// `paths`: files or folders. They must hold all parts of one model, with matching hashes. Of
+  /// several replicas of a part, the first is used.
+  explicit stored_model(const std::vector<std::filesystem::path>& paths);
+
+  [[nodiscard]] const std::map<std::string, std::string>& metadata() const { return metadata_; }
+  [[nodiscard]] const std::vector<parameter_block>& layout() const { return layout_; }
+  /// The folder of the first part.
+  [[nodiscard]] const std::filesystem::path& folder() const { return folder_; }
+  [[nodiscard]] bool has(const std::string& name) const { return tensors_.contains(name); }
+  /// The tensor with this name and shape; it must be finite.
+  void read(const parameter_block& block, std::span<float> into) const;
+  [[nodiscard]] safetensors_model read_all() const;
+
+ private:
+  struct place {
+    std::filesystem::path file;
+    std::size_t data_offset = 0;
+    stored_tensor stored;
+  };
+
+  std::filesystem::path folder_;
+  std::map<std::string, std::string> metadata_;
+  std::vector<parameter_block> layout_;
+  std::map<std::string, place> tensors_;
+};
+
+}  // namespace starling::optimizers
