@@ -24,6 +24,7 @@ struct part_holder::shared_state final : remote_worker {
   tensor adopted;  ///< A single 0 where the part is frozen: a round needs something to aggregate.
   bool is_frozen = false;
   bool is_outdated = false;
+  bool has_lost_progress = false;
   double score = pass_figures().loss;
   std::optional<round_number> called;
   std::optional<optimizers::proposal> answer;
@@ -37,6 +38,8 @@ class part_holder::trained_part final : public optimizers::strategy {
     return std::exchange(with_->answer, std::nullopt).value();
   }
   void adopt(const messages::combination& heard, round_number /*round*/) override {
+    with_->has_lost_progress = (with_->is_outdated || with_->has_lost_progress) &&
+                               !with_->is_frozen && heard.parameters == with_->adopted;
     with_->adopted = heard.parameters;
     with_->is_outdated = false;
   }
@@ -88,6 +91,10 @@ bool part_holder::is_outdated() const {
   return shared_->is_outdated;
 }
 
+bool part_holder::has_lost_progress() const {
+  return shared_->has_lost_progress || (shared_->is_outdated && !shared_->is_frozen);
+}
+
 void part_holder::propose(tensor parameters, const pass_figures& figures) {
   if (figures.rows > 0) shared_->score = figures.loss;
   shared_->answer = {shared_->is_frozen ? shared_->adopted : std::move(parameters),
@@ -115,6 +122,11 @@ void part_holder::hear(const messages::letter& what, time_point now, effects& ou
 void part_holder::wake(time_point now, effects& out) {
   copy_presence(now);
   effects done;
+  // Peers that have finished, or that wait, would send nothing by themselves.
+  for (std::uint32_t i = 0; !has_started_ && is_outdated() && i < mesh_->options.nodes; ++i) {
+    if (i != of_->pipeline)
+      done.letters.push_back({i, {node_->id(), {i}, messages::request_update{{1}}}});
+  }
   std::exchange(has_started_, true) ? node_->wake(now, done) : node_->start(now, done);
   carry_out(done, out);
 }
@@ -159,6 +171,11 @@ void part_holder::carry_out(effects& done, effects& out) {
         report.senders.push_back({pipeline.value * parts + i});
     }
     if (report.what == member_report::kind::closed) {
+      if (shared_->has_lost_progress)
+        of_->warn(run_cause::began_again,
+                  "node " + std::to_string(of_->node.value) +
+                      " has restarted and has received no newer parameters, so it goes on from its "
+                      "last checkpoint, or from the start");
       tasks_.push_back({report.round, true, parameters, std::move(report)});
     } else {
       out.reports.push_back(std::move(report));

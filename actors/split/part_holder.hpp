@@ -40,6 +40,8 @@ class part_holder {
   void propose(messages::tensor parameters, const pass_figures& figures);
   /// Whether it has restarted, and has not yet taken its peers' parameters.
   [[nodiscard]] bool is_outdated() const;
+  /// Whether it has gone on without them, and nobody has trained its part since.
+  [[nodiscard]] bool has_lost_progress() const;
 
  private:
   struct shared_state;

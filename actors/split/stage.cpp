@@ -57,8 +57,9 @@ void stage::hear_status(node_id from, const messages::stage_status& status, time
     holder_.reset();
     next_pass_ = peers_.own().completed = 0;
     peers_.own().checkpoints = usable_checkpoints();
-  } else if (peers_.attempt() != attempt && pass_) {
-    has_lost_stage_ = true;
+  } else if (peers_.attempt() != attempt) {
+    has_lost_stage_ = pass_.has_value();
+    peers_.own().completed = 0;
   }
   update_status();
   if (status.asks) peers_.answer(from, now, out);
@@ -100,8 +101,8 @@ void stage::wake(time_point now, effects& out) {
     } else {
       wait(now, out);
     }
-  } catch (
-      const std::runtime_error& why) {  // of a file or a script, which a restart would not mend
+  } catch (const std::runtime_error& why) {
+    // Of a file or a script, which a restart would not mend.
     stop(why.what(), out);
   }
   conclude_step(now, out);
@@ -134,7 +135,8 @@ bool stage::act(time_point now, effects& out) {
             out);
   } else if (!peers_.own().ready || (pass_ && pass_->result()) || has_lost_stage_ ||
              peers_.has_skipped(number) ||
-             (is_pipeline_broken(*plan_, of_->pipeline) && can_others_go_on())) {
+             (!is_only_pipeline_ && is_pipeline_broken(*plan_, of_->pipeline) &&
+              (first->evaluates || can_others_go_on()))) {
     end_task(out);
   } else if (pass_) {
     was_busy_ = pass_->work(unsent_);
@@ -159,7 +161,8 @@ void stage::wait(time_point now, effects& out) {
   if (o.rounds.deadline.count() > 0 &&
       now - moved_at_ > o.hosts.return_within + o.rounds.deadline) {
     out.again = has_acted_ = true;
-    return give_up("a stage has not answered within hosts.return_within", out);
+    return give_up("a stage has not answered within hosts.return_within", out,
+                   {peers_.neighbour(false), peers_.neighbour(true)});
   }
   if (ask_at_ > now) return;
   if (std::exchange(ask_at_, now + pipeline_peers::ask_after)) peers_.announce(true, out);
@@ -218,6 +221,7 @@ void stage::begin_from(stage_checkpoint saved) {
                                    : "round 1: its stages have no checkpoint in common "
                                      "(checkpoint.every, --resume)"));
   }
+  of_->has_optimizer = true;
   batches_.reset();
   holder_.emplace(*of_, plan_, std::move(from), is_only_pipeline_ ? 0 : incarnation_);
 }
@@ -282,12 +286,12 @@ void stage::end_task(effects& out) {
   auto done = std::move(holder_->tasks().front());
   holder_->tasks().pop_front();
   next_pass_ = pass_number(done) + 1;
-  has_lost_stage_ = false;
+  const bool is_same_attempt = !std::exchange(has_lost_stage_, false);
   const auto pass = std::exchange(pass_, std::nullopt);
   auto trained = pass ? of_->made.model->end() : messages::tensor();
   const bool is_complete = pass && pass->result();
   const auto figures = is_complete ? *pass->result() : pass_figures();
-  if (is_complete) peers_.own().completed = pass_number(done);
+  if (is_complete && is_same_attempt) peers_.own().completed = pass_number(done);
   if (!done.evaluates) {
     if (is_complete) {
       of_->micro_batches += pass->micro_batches();
@@ -296,6 +300,11 @@ void stage::end_task(effects& out) {
     }
     if (is_only_pipeline_) tag_ = std::bit_cast<std::uint64_t>(figures.loss);
     return holder_->propose(is_complete ? std::move(trained) : std::move(done.parameters), figures);
+  }
+  if (done.round.value == plan_->last_round() && holder_->has_lost_progress()) {
+    const auto other_holder = (of_->node.value + plan_->options.split.parts) % plan_->options.nodes;
+    return stop("a stage has restarted, and no other holder of its part has answered", out,
+                {{static_cast<std::uint32_t>(other_holder)}});
   }
   auto& report = done.closed;
   const bool saves = of_->own.split->store && plan_->checkpointed(done.round);
@@ -312,19 +321,20 @@ void stage::end_task(effects& out) {
   out.reports.push_back(std::move(report));
 }
 
-void stage::give_up(const std::string& why, effects& out) {
-  if (!can_others_go_on()) return stop(why, out);
+void stage::give_up(const std::string& why, effects& out, std::vector<node_id> missing) {
+  if (!can_others_go_on()) return stop(why, out, std::move(missing));
   of_->warn(run_cause::silent_node,
             "pipeline " + std::to_string(of_->pipeline) + " skips rounds: " + why);
   end_task(out);
 }
 
-void stage::stop(const std::string& why, effects& out) {
+void stage::stop(const std::string& why, effects& out, std::vector<node_id> missing) {
   has_stopped_ = true;
   auto& report = out.reports.emplace_back();
   report.member = of_->node;
   report.round = {of_->reported + 1};
   report.what = member_report::kind::stopped;
+  report.missing = std::move(missing);
   report.failure = "pipeline " + std::to_string(of_->pipeline) + " cannot go on: " + why;
 }
 

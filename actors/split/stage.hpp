@@ -39,8 +39,9 @@ class stage final : public program_member {
   /// Ends the first task, with the result of its pass if there is one.
   void end_task(effects& out);
   /// Skips the task if another pipeline can go on, and otherwise ends the run.
-  void give_up(const std::string& why, effects& out);
-  void stop(const std::string& why, effects& out);
+  void give_up(const std::string& why, effects& out, std::vector<messages::node_id> missing = {});
+  /// `missing`: who has not answered, if that is the reason.
+  void stop(const std::string& why, effects& out, std::vector<messages::node_id> missing = {});
   [[nodiscard]] bool can_others_go_on() const;
   [[nodiscard]] const stage_task* task();
 

@@ -78,7 +78,10 @@ member_report restore_stage(stage_context& of, stage_checkpoint from) {
   const auto units = of.made.model->units();
   member_report saved;
   saved.round = from.round;
-  saved.model = of.made.model->reset();
+  // Another reset would load the model again, and allocate a second optimizer state.
+  saved.model = of.has_optimizer
+                    ? messages::tensor::uninitialised(std::reduce(units.begin(), units.end()))
+                    : of.made.model->reset();
   for (std::size_t i = 0, at = 0; i < units.size(); at += units[i++]) {
     store.read({of.pipeline, from, names[i]}, [&](optimizers::state& s) {
       exchange_size(s, units[i]);

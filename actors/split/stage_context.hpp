@@ -20,6 +20,7 @@ struct stage_context {
   std::function<void(run_cause, const std::string&)> warn{};
 
   std::uint64_t starts = 0;
+  bool has_optimizer = false;  ///< Its model has been reset once.
   std::uint64_t reported = 0;  ///< The last round that the monitor has been told of.
   std::atomic<std::uint64_t> checkpoint_round = 0;  ///< That the run's own file names.
   std::atomic<std::uint64_t> micro_batches = 0;

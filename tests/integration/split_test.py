@@ -139,7 +139,17 @@ class Split(unittest.TestCase):
         self.assertIn("not finite", self.call("run", "swarm.yaml", "--set=swarm.nodes=2",
                                               "--set=strategy.learning_rate=1e30", status=1))
 
-    def test_a_streamed_checkpoint_resumes_with_the_same_bits_and_damage_is_found(self):
+    def test_the_first_checkpoint_and_parts_that_were_written_still_open(self):
+        shutil.copytree(self.source / "tests/integration/split_samples", self.folder / "old")
+        (self.folder / "swarm.yaml").write_text(SWARM % (2, 2, 2))
+        first, second = self.run_here()["per_round"]
+        resumed = self.run_here("--resume=old/checkpoint")
+        self.assertEqual(resumed["stages"][0]["micro_batches"], 8)
+        self.assertAlmostEqual(resumed["loss"], second["loss"], places=4)
+        loaded = self.run_here("--start-from=old", "--set=strategy.learning_rate=1e-9")
+        self.assertAlmostEqual(loaded["loss"], first["loss"], places=4)
+
+def test_a_streamed_checkpoint_resumes_with_the_same_bits_and_damage_is_found(self):
         (self.folder / "swarm.yaml").write_text(LARGE)
         expected = self.run_here()["model_hash"]
         self.run_here("--set=rounds.max=1")

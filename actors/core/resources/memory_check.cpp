@@ -23,6 +23,9 @@ struct reducible_part {
 std::string remedy_for_models(const swarm_options& options) {
   const bool tree = std::holds_alternative<starling::topology::star>(options.topology) ||
                     std::holds_alternative<starling::topology::hierarchical>(options.topology);
+  if (options.nodes == 1 && std::holds_alternative<dataset::text>(options.data))
+    return "split the model over several hosts (split.parts), or train a part of it "
+           "(strategy.trainable)";
   if (options.nodes == 1) return "train a smaller model or a part of it (strategy.trainable)";
   return std::string("run fewer nodes in one process, ") + (tree ? "" : "use a star topology, ") +
          "or train a smaller model or a part of it (strategy.trainable)";

@@ -128,9 +128,25 @@ run_history run_watched(scenario drawn, invariant_checks& checks) {
   return run_scenario(drawn);
 }
 
+/// Several pipelines do not go back to a checkpoint together, so a part needs a holder that lasts.
+bool have_all_holders_failed(const scenario& drawn, const run_history& history) {
+  const auto parts = drawn.options.split.parts;
+  std::vector<std::set<std::size_t>> failed(parts);
+  for (const auto& fault : drawn.host_faults) {
+    if (fault.what <= host_fault::kind::leave) failed[fault.host % parts].insert(fault.host);
+  }
+  for (const auto& event : history.events) {
+    if (const auto* one = std::get_if<run_history::restarted>(&event.what))
+      failed[one->member.value % parts].insert(one->member.value);
+  }
+  return std::ranges::any_of(
+      failed, [&](const auto& holders) { return holders.size() == pipelines_of(drawn.options); });
+}
+
 /// Whether a pipeline is whole again after each fault, and no stage is lost once another has
 /// finished.
 bool must_finish(const scenario& drawn, const run_history& history) {
+  if (pipelines_of(drawn.options) > 1 && have_all_holders_failed(drawn, history)) return false;
   for (const auto& fault : drawn.host_faults) {
     const bool is_for_good =
         fault.what == host_fault::kind::kill || fault.what == host_fault::kind::leave;

@@ -8,6 +8,7 @@ std::vector<key> split_keys() {
   };
   auto counts = list(whole<std::size_t>(0, 4'096), 2, 64);
   auto blocks = or_word(counts, "auto", "auto, or " + counts.accepted);
+  blocks.is_list = true;
   return {
       make_key(head("split.parts", hold::all_hosts), whole<std::size_t>(1, 64),
                "So many consecutive nodes form a pipeline, which holds one replica of the model. "

@@ -85,7 +85,7 @@ std::shared_ptr<optimizers::matrix_device> device_for(const strategy::options& o
 }  // namespace
 
 actors::plug_ins plug_ins_for(const swarm_options& options, actors::plug_ins own) {
-  if (options.script.enabled() && !own.strategies) {
+  if (options.script.enabled() && !own.strategies && !options.split.enabled()) {
     throw invalid_swarm("script.file",
                         "only a run starts scripts (accepted: `starling run`, `node` and `sweep`, "
                         "and `train` in Python or C++)");

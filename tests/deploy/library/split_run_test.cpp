@@ -158,6 +158,7 @@ TEST_CASE(
   o.evaluation.every = 0;
   o.aggregation.rule = rule::median{};
   const auto clean = run_split(o).loss;
+  o.adversaries.how = attack::sign_flip{10};
   for (std::uint32_t node = 3; node < 6; ++node) {
     o.adversaries.nodes = {{node}};
     CHECK(run_split(o).loss < 1.05 * clean);

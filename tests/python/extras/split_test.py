@@ -72,15 +72,15 @@ def test_hosts_a_crash_and_a_resume_with_another_cut_give_the_same_bits(tmp_path
     result = starling.Swarm(tmp_path / "swarm.yaml", script={"file": str(folder.script)}
                             ).train(report=tmp_path / "calm")
     assert [one["micro_batches"] for one in result.figures["stages"]] == [18, 18]
-    saving = "checkpoint.every=2", "checkpoint.path=checkpoint"
-    folder.run(*saving, "rounds.max=4", "split.blocks=[2, 1]", "--virtual-time",
-               "faults.crashes=[{node: 1, round: 4}]")
+    saving = ("checkpoint.every=2", "checkpoint.path=checkpoint",
+              "faults.crashes=[{node: 1, round: 4}]")
+    folder.run(*saving, "rounds.max=4", "split.blocks=[2, 1]", "--virtual-time")
     folder.run(*saving, "split.blocks=[0, 3]", "--resume=checkpoint", "--report=resumed")
     folder.names = [".", "."]
     folder.on_hosts()
     calm, *others = (starling.load(export(tmp_path, "safetensors", *runs)).state_dict()
                      for runs in (["calm"], ["resumed"], ["a", "b"]))
-    for other in others:
+    for other in *others, result.state_dict(), starling.load(tmp_path / "calm").state_dict():
         torch.testing.assert_close(other, calm, atol=0, rtol=0)
 
 

@@ -74,6 +74,7 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
   }
   if (report.what == member_report::kind::stopped) {
     stopped_by_ = plan_->split ? stop_reason::node_failed : stop_reason::program_stopped;
+    if (plan_->split && !report.missing.empty()) stopped_by_ = stop_reason::quorum_lost;
     if (plan_->split) result_.detail = report.failure;
     return {};
   }

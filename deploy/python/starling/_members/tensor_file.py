@@ -61,6 +61,30 @@ def read(path: str | os.PathLike[str]) -> TensorFile:
     Raises ValueError, with the path, if the file is missing, unreadable or damaged.
     """
     file = pathlib.Path(path).expanduser()
+    if os.path.isdir(file) and not os.path.exists(file / MODEL_NAME):
+        for pattern in "model-0*.safetensors", "part-*.safetensors":
+            if parts := sorted(file.glob(pattern)):
+                return _joined(file, [_read_file(one) for one in parts])
+    return _joined(file, [_read_file(file)])
+
+
+def _joined(path: pathlib.Path, files: list[TensorFile]) -> TensorFile:
+    """Joins the shards of a large model, or the parts of a split one."""
+    if len(files) == 1 and "part_of" not in files[0].metadata:
+        return files[0]
+    by_number = {one.metadata.get("part"): one for one in files}
+    wholes = {(one.metadata.get("part_of"), one.metadata.get("parts")) for one in files}
+    numbers = [str(number) for number in range(len(files))]
+    if [count for _, count in wholes] != [str(len(files))] or set(by_number) != set(numbers):
+        raise ValueError(f"{path}: these are not all the parts of one model that Starling has "
+                         "saved; name a folder with all of them, or join the hosts' run "
+                         "directories with `starling export`")
+    return TensorFile({name: one for n in numbers for name, one in by_number[n].tensors.items()},
+                      by_number["0"].metadata, [text for one in files for text in one.warnings],
+                      False)
+
+
+def _read_file(file: pathlib.Path) -> TensorFile:
     try:
         if file.is_dir():
             file /= next((one for one in (MODEL_NAME, "adapter_model.safetensors")
