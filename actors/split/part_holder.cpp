@@ -167,6 +167,7 @@ void part_holder::carry_out(effects& done, effects& out) {
     for (auto& one : report.missing) one = in_swarm(one);
     report.disputed.clear();
     for (const auto pipeline : std::exchange(report.senders, {})) {
+      if (is_pipeline_broken(*swarm_, pipeline.value)) continue;
       for (std::uint32_t i = 0; i < parts; ++i)
         report.senders.push_back({pipeline.value * parts + i});
     }

@@ -309,7 +309,12 @@ void stage::end_task(effects& out) {
   auto& report = done.closed;
   const bool saves = of_->own.split->store && plan_->checkpointed(done.round);
   if (saves) save_stage(*of_, {done.round, tag_}, done.parameters, report);
-  if (done.round.value <= of_->reported) return;  // it was repeated
+  if (done.round.value <= of_->reported) {
+    const auto& tell = of_->own.split->on_news;
+    if (tell && (plan_->home || of_->part == 0))
+      tell("split: round " + std::to_string(done.round.value) + " has been repeated");
+    return;
+  }
   if (!is_only_pipeline_)
     of_->rounds_skipped +=
         done.round.value - of_->reported - (trained_round_ == done.round ? 1 : 0);

@@ -14,7 +14,8 @@ Examples = list[tuple[torch.Tensor, torch.Tensor]]
 
 
 def load_examples() -> tuple[Examples, Examples]:
-    text = pathlib.Path(node.data_path or "book.txt").read_text(encoding="utf-8")
+    path = node.data_path or node.config.get("text", "book.txt")
+    text = pathlib.Path(path).read_text(encoding="utf-8")
     tokens = torch.tensor(transformers.AutoTokenizer.from_pretrained(name)(text).input_ids)
     examples = [(row[:-1], row[1:]) for row in tokens.unfold(0, length + 1, length)]
     first_held_out = len(examples) * 9 // 10

@@ -1,4 +1,4 @@
-# Two PyTorch stages fine-tune a language model: starling run lora.yaml --data FILE
+# Two PyTorch stages fine-tune a language model: starling run lora.yaml --config text=FILE
 swarm: {name: lora, nodes: 2}
 split: {parts: 2}
 script: lora.py

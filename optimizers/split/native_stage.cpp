@@ -148,7 +148,7 @@ class native_stage final : public stage_model {
   }
 
   void step(float factor) override {
-    spare_.clear();  // the first step copies the parameters
+    if (values_.values().data() == adopted_.values().data()) spare_.clear();  // room for their copy
     const auto values = values_.mutate();
     for (auto& one : pieces_) {
       const auto gradient = gradient_.mutate().subspan(one.in_part, one.size);
@@ -287,8 +287,8 @@ class native_stage final : public stage_model {
   native_stage_options o_;
   const decoder_blocks& model_;
   part_parameters part_;
-  tensor
-      values_;  ///< With frozen parameters it is never shared. Without, it is empty between passes.
+  /// With frozen parameters it is never shared. Without, it is empty between passes.
+  tensor values_;
   bool recomputes_;
   std::vector<std::pair<std::size_t, std::span<const float>>> frozen_;  ///< Within `values_`.
   std::vector<piece> pieces_;

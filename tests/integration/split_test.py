@@ -96,6 +96,9 @@ class Split(unittest.TestCase):
         self.assertEqual(len(set(more)), 1)
         self.assertIn("part 1 is missing",
                       self.call("export", "a", "c", "--format=transformers", "-o", "x", status=2))
+        (self.folder / "empty").mkdir()
+        self.assertIn("no part-N", self.call("export", "a", "empty", "--format=safetensors", "-o",
+                                             "x", status=2))
         self.assertIn("part 1 is missing", self.call("describe", "a", status=2))
 
     def test_three_pipelines_go_on_without_a_stage_and_take_it_back(self):

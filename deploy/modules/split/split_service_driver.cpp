@@ -1,5 +1,6 @@
 // A split model's run with its files: the hosts' meeting, scripts, checkpoints and the parts.
 
+#include "actors/core/resources/page_advice_driver.hpp"
 #include "actors/metrics/host_metrics_driver.hpp"
 #include "actors/network/host/exchange_driver.hpp"
 #include "actors/split/script_model_driver.hpp"
@@ -48,6 +49,8 @@ class split_service final : public run_service {
     actors::plan_split(
         o, own,
         {.known = actors::run_context::stage::run, .host = wishes.host ? wishes.host->name : ""});
+    // Stages move between threads, each of whose heaps would keep the activations that they free.
+    messages::tensor_pool().advise(actors::huge_page_advice());
     auto inputs = own.split ? *own.split : actors::split_inputs();
     inputs.start = wishes.start_from.value_or("");
     inputs.on_news = [&wishes](const std::string& text) {

@@ -53,7 +53,9 @@ class stage_folder final : public actors::stage_store {
     const auto path =
         (!own_.empty() && exists(own_ / place_of(which)) ? own_ : resumed_) / place_of(which);
     auto one = store_.read(path);
-    if (!one) throw std::runtime_error(one.error());
+    if (!one)
+      throw std::runtime_error(
+          one.error() + "; to go back to an earlier checkpoint, move this round's folder away");
     if (one->states.size() == 1 && one->note("entry") == place_of(which).string()) {
       optimizers::state saved(std::move(one->states[0]), one->rest_of(0));
       exchange(saved);

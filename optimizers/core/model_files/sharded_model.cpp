@@ -37,12 +37,21 @@ std::vector<std::pair<fs::path, safetensors_header>> all_parts(const std::vector
   std::map<std::string, std::pair<fs::path, safetensors_header>> found;
   for (const auto& path : paths) {
     for (const auto& file : model_files_in(path)) {
+      if (std::error_code unknown; paths.size() > 1 && file != path && !exists(file, unknown))
+        reject_model_file(path,
+                          "it has no part-N.safetensors (accepted: the run directories of hosts "
+                          "that have finished)");
       auto header = header_of_part(file);
       auto& notes = header.metadata;
       if (!notes.contains("parts") && paths.size() == 1) return {{file, header}};
       if (!notes.contains("parts") || !notes.contains("part") || !notes.contains("part_of"))
         reject_model_file(file, "it is a whole model, not a part of one");
-      found.try_emplace(notes["part"], file, header);
+      auto& [first_file, first] = found.try_emplace(notes["part"], file, header).first->second;
+      if (first.metadata["part_of"] == notes["part_of"] && first.metadata != notes &&
+          first.metadata["content_hash"] != notes["content_hash"])
+        reject_model_file(
+            file, "it differs from " + first_file.string() +
+                      ", which is the same part of another pipeline; name only one of them");
       for (const auto& [other_file, other] : {found.begin()->second, found.rbegin()->second}) {
         if (other.metadata.at("part_of") != notes["part_of"])
           reject_model_file(file, "it is a part of " + notes["part_of"] + ", but " +

@@ -67,7 +67,7 @@ def lora():
 
     fleet = make_fleet(2, f"""script:
   file: {EXAMPLES}/split/lora.py
-  config: {{model: {model}}}
+  config: [model={model}]
 rounds: {{max: {STEPS}}}
 strategy: {{batch: {BATCH}, micro_batches: {BATCH}, local_steps: 1}}
 evaluation: {{every: 0, samples: 1}}

@@ -15,6 +15,9 @@ def ends():
 
 def block(_):
     norm = torch.nn.BatchNorm1d(6) if config.get("batch_norm") else torch.nn.LayerNorm(8)
+    if config.get("counter"):
+        norm.register_buffer("calls", torch.zeros(1))
+        norm.register_forward_hook(lambda module, _, outputs: outputs + module.calls.add_(1))
     return torch.nn.Sequential(torch.nn.ReLU(inplace=True), torch.nn.Linear(8, 8),
                                torch.nn.Dropout(0.1), norm)
 

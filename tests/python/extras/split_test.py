@@ -84,9 +84,21 @@ def test_hosts_a_crash_and_a_resume_with_another_cut_give_the_same_bits(tmp_path
         torch.testing.assert_close(other, calm, atol=0, rtol=0)
 
 
+def test_the_example_runs_as_the_guide_says(tmp_path):
+    source = APPS.parents[2]
+    subprocess.run([PROGRAM, "run", source / "examples/split/lora.yaml", "--report=out",
+                    f"--config=text={source}/examples/gpt2/texts/bee.txt", "--config=length=8",
+                    f"--config=model={source}/tests/conformance/gpt2/model"],
+                   cwd=tmp_path, env=two_stages(tmp_path, 1).environment, check=True)
+    assert (export(tmp_path, "transformers", "out") / "adapter_model.safetensors").exists()
+
+
 def test_what_cannot_be_split_is_named(tmp_path):
     folder = two_stages(tmp_path, 1)
     folder.run("--config=batch_norm=true", status=1)
     assert "cannot have batch normalisation" in folder.said
+    folder.run("--config=counter=true", status=1)
+    assert "will lack frozen parameters and buffers" in folder.said
+    assert "training changes the buffer" in folder.said
     folder.run("split.parts=1", status=1)
     assert "split.parts of 2 or more" in folder.said

@@ -12,7 +12,7 @@ from starling._script import link
 from starling._script.session import Session
 from starling._torch.stage_unit import Unit, seed_for
 from starling.client import Array
-from starling.split import Model
+from starling.split import Decoder, Model
 
 Line = Mapping[str, Any]
 FIRST, LAST = -1, -2  # in the place of a block's number
@@ -121,6 +121,10 @@ class Stage:
     def _build(self, line: Line, _: Array) -> None:
         self._numbers = range(line["first"], line["first"] + line["blocks"])
         self._make_all()
+        unsaved = [name for unit in self._units for name in unit.unsaved]
+        if unsaved and not isinstance(self._model, Decoder):
+            link.send({"do": "warn", "text": "the result will lack frozen parameters and buffers, "
+                       f"such as {unsaved[0]}; load them from a file that you keep"})
         files = self._model._files() if self._leads else {}
         link.send({"units": [unit.size for unit in self._units],
                    "layout": [{"name": self._model._saved_name(name), "shape": list(one.shape)}

@@ -30,6 +30,15 @@ class Unit:
                                  "parameters in float32 on the CPU)")
         self.size = sum(one.numel() for one in self.trained.values())
         self._stepped: list[Any] = []
+        self._first_buffers = {name: one.clone() for name, one in self._buffers().items()}
+        self.unsaved = [*(name for name in named.values() if name not in self.trained),
+                        *self._first_buffers]
+
+    def _buffers(self) -> dict[str, torch.Tensor]:
+        """Those of the state dict; the others are caches."""
+        return {name: one for prefix, module in self.modules.items()
+                for name, one in module.state_dict(prefix=prefix + ".", keep_vars=True).items()
+                if isinstance(one, torch.Tensor) and not isinstance(one, torch.nn.Parameter)}
 
     def add_optimizer(self, optimizer: Callable[..., Any], scheduler: Callable[..., Any] | None
                       ) -> None:
@@ -41,6 +50,11 @@ class Unit:
         return [one.grad for one in self.trained.values() if one.grad is not None]
 
     def step(self, factor: float) -> None:
+        for name, now in self._buffers().items():
+            if name not in self._first_buffers or not torch.equal(now, self._first_buffers[name]):
+                raise ValueError(f"training changes the buffer {name}, which a split model neither "
+                                 "saves nor aggregates (accepted: constant buffers, and caches "
+                                 "with persistent=False)")
         for gradient in self.gradients() if factor != 1 else ():
             gradient.mul_(factor)
         for one in self._stepped:
