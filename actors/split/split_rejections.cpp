@@ -123,7 +123,7 @@ void reject_split_training(std::vector<incompatibility>& rows) {
                      {{"the program's own clients, learners or starting parameters",
                        [](facts f) { return f.own.strategies || f.own.learner || f.own.start; }}},
                      "they hold a whole model",
-                     "use the library's transformers, or a script that calls starling.split.train");
+                     "use the library's transformers, or a script with PyTorch stages");
   exclude_from_split(rows, {personal, ditto}, "a node has no model of its own");
   exclude_from_split(
       rows,

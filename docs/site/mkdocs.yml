@@ -73,6 +73,7 @@ nav:
           - docs/guides/different-sites.md
           - docs/guides/data-sources.md
           - docs/guides/large-models.md
+          - docs/guides/split.md
           - docs/guides/optimizing.md
           - docs/guides/reinforcement.md
       - Your own code:
@@ -186,6 +187,7 @@ nav:
       - docs/benchmarks/training.md
       - docs/benchmarks/networks.md
       - docs/benchmarks/large-models.md
+      - docs/benchmarks/split.md
       - docs/benchmarks/projection.md
       - docs/benchmarks/build.md
       - docs/benchmarks/federated.md
@@ -228,6 +230,7 @@ nav:
       - docs/protocols/shards.md
       - docs/protocols/buckets.md
       - docs/protocols/ranges.md
+      - docs/protocols/split.md
       - docs/protocols/calls.md
       - docs/protocols/scripts.md
       - docs/protocols/programs.md
@@ -293,5 +296,6 @@ nav:
           - docs/decisions/0049-sources-are-typed.md
           - docs/decisions/0050-scripts-keep-their-loop.md
           - docs/decisions/0051-only-the-code-is-isolated.md
+          - docs/decisions/0052-a-model-is-split-into-fixed-pipelines.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -152,7 +152,17 @@ class Split(unittest.TestCase):
         loaded = self.run_here("--start-from=old", "--set=strategy.learning_rate=1e-9")
         self.assertAlmostEqual(loaded["loss"], first["loss"], places=4)
 
-def test_a_streamed_checkpoint_resumes_with_the_same_bits_and_damage_is_found(self):
+    def test_replicas_that_differ_are_not_joined(self):
+        for name in "ab":
+            shutil.copytree(self.source / "tests/integration/split_samples", self.folder / name)
+        self.call("export", "a", "b", "--format=safetensors", "-o", "same")
+        file = self.folder / "b/part-1.safetensors"
+        head, key, rest = file.read_bytes().partition(b'"content_hash":"')
+        file.write_bytes(head + key + b"0" * 64 + rest[64:])
+        self.assertIn("name only one",
+                      self.call("export", "a", "b", "--format=safetensors", "-o", "x", status=2))
+
+    def test_a_streamed_checkpoint_resumes_with_the_same_bits_and_damage_is_found(self):
         (self.folder / "swarm.yaml").write_text(LARGE)
         expected = self.run_here()["model_hash"]
         self.run_here("--set=rounds.max=1")

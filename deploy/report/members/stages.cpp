@@ -1,8 +1,8 @@
 #include "deploy/report/members/stages.hpp"
 
-#include "messages/text/number_format.hpp"
 #include "deploy/report/figures/json_values.hpp"
 #include "deploy/report/page/markup.hpp"
+#include "messages/text/number_format.hpp"
 
 namespace starling::deploy {
 namespace {

@@ -1,4 +1,4 @@
-"""One of two ranks of torch.distributed.pipelining, with the work of examples/split/lora.py.
+"""One of two ranks of torch.distributed.pipelining, with the work of examples/split/lora_stage.py.
 
 Usage: gloo_pipeline.py FOLDER RANK BLOCKS_OF_RANK_1 STEPS BATCH
 """

@@ -66,7 +66,7 @@ def lora():
         return ["taskset", "-c", str(number), "env", f"STARLING_INTERPRETER={sys.executable}"]
 
     fleet = make_fleet(2, f"""script:
-  file: {EXAMPLES}/split/lora.py
+  file: {EXAMPLES}/split/lora_stage.py
   config: [model={model}]
 rounds: {{max: {STEPS}}}
 strategy: {{batch: {BATCH}, micro_batches: {BATCH}, local_steps: 1}}

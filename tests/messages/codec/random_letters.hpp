@@ -47,6 +47,8 @@ inline content random_packet(std::size_t kind, round_number round, random_source
   if (kind == 21)
     return stage_packet{.round = round,
                         .attempt = any_magnitude(random),
+                        .number = random.uniform(),
+                        .accuracy = random.uniform(),
                         .values = random_tensor(random, size_max)};
   if (kind == 22)
     return stage_status{.round = round, .checkpoints = {{round, any_magnitude(random)}}};

@@ -130,7 +130,8 @@ class DecoderParts:
                 file = self._shards.get(names[0], self._shards.get(names[1], "model.safetensors"))
                 paths[file] = paths.get(file) or self._find(file)
                 self._read(paths[file], names, values)
-            torch.utils.swap_tensors(parameter, torch.nn.Parameter(values, parameter.requires_grad))
+            swap: Any = torch.utils.swap_tensors
+            swap(parameter, torch.nn.Parameter(values, parameter.requires_grad))
 
     def _read(self, path: Path | None, names: tuple[str, str], into: torch.Tensor) -> None:
         if path is not None:
