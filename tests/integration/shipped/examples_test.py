@@ -16,6 +16,7 @@ FILES = sorted(str(path.relative_to(ROOT)) for path in ROOT.glob("examples/**/*.
 ELSEWHERE = tuple(f"examples/{name}/" for name in (
     "attacks", "c_agent", "federation", "flchain", "flower", "study", "module", "own_program",
     "scripts"))
+ELSEWHERE += ("examples/split/lora.yaml",)  # in the group `pytorch`
 FLAGS = {
     **{f"examples/{name}.yaml": SMALLER_MODEL
        for name in ("distributed", "large", "local", "medium", "small")},
@@ -43,7 +44,7 @@ class Examples(Installed):
             self.assertEqual((self.folder / file).read_bytes(), (ROOT / file).read_bytes(), file)
 
     def test_each_swarm_closes_a_round_and_those_with_hosts_are_provisioned(self):
-        for name in "book", "ant", "bee", "cat":
+        for name in "book", "ant", "bee", "cat", "split/book":
             self.write_text(f"examples/{name}.txt")
         for file in (file for file in FILES if not file.startswith(ELSEWHERE)):
             with self.subTest(file):
