@@ -112,11 +112,13 @@ plan plan_split(swarm_options options, const plug_ins& own, const run_context& c
   plan run;
   run.graph = std::make_shared<split_topology>(options.nodes, options.split.parts);
   auto& o = run.options = std::move(options);
-  std::vector<incompatibility> rows;
-  reject_with_split(rows);
+  // Its own rows come first: they have the better reasons, and need no finished plan.
   const auto reject_conflicts = [&] {
-    const auto found = find_conflicts(rows, {run, own, context});
-    if (!found.empty()) throw incompatible_settings(found.front());
+    for (const auto& row : rejected_combinations()) {
+      if (!is_about_split(row)) continue;
+      const auto found = find_conflicts({&row, 1}, {run, own, context});
+      if (!found.empty()) throw incompatible_settings(found.front());
+    }
   };
   place_and_check_nodes(o, own, *run.graph);
   reject_conflicts();

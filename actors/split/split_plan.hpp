@@ -22,6 +22,7 @@ std::vector<messages::node_id> nodes_of_host(const swarm_options& options,
 
 /// The rows of the compatibility table for `split.parts`.
 void reject_with_split(std::vector<incompatibility>& rows);
+bool is_about_split(const incompatibility& row);
 void warn_with_split(std::vector<incompatibility>& rows);
 
 /// `plan_swarm` for a split model. Its rules aggregate one update of each pipeline.

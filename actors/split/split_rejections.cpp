@@ -46,22 +46,25 @@ void reject_split_rounds(std::vector<incompatibility>& rows) {
                  !std::holds_alternative<starling::topology::mesh>(f.options.topology);
         }}},
       "all holders of a part must end a round with the same parameters", "use topology.kind: mesh");
-  exclude_from_split(rows,
-                     {asynchronous,
-                      sampling,
-                      overlap,
-                      fragments,
-                      {"faults.absent, faults.absences or faults.slow",
-                       [](facts f) {
-                         const auto& all = f.options.faults;
-                         return all.absent > 0 || !all.absences.empty() || all.slow > 0;
-                       }},
-                      {"population.spawn, population.retire or population.move",
-                       [](facts f) {
-                         const auto& all = f.options.population;
-                         return !all.spawn.empty() || !all.retire.empty() || !all.move.empty();
-                       }}},
-                     "the stages of a pipeline train each round together, from the same aggregate");
+  exclude_from_split(
+      rows,
+      {asynchronous,
+       {"rounds.mode: semi_synchronous",
+        [](facts f) { return f.options.rounds.mode == round_mode::semi_synchronous; }},
+       sampling,
+       overlap,
+       fragments,
+       {"faults.absent, faults.absences or faults.slow",
+        [](facts f) {
+          const auto& all = f.options.faults;
+          return all.absent > 0 || !all.absences.empty() || all.slow > 0;
+        }},
+       {"population.spawn, population.retire or population.move",
+        [](facts f) {
+          const auto& all = f.options.population;
+          return !all.spawn.empty() || !all.retire.empty() || !all.move.empty();
+        }}},
+      "the stages of a pipeline train each round together, from the same aggregate");
   exclude_from_split(
       rows,
       {vote,
@@ -152,6 +155,10 @@ void reject_split_training(std::vector<incompatibility>& rows) {
 void reject_with_split(std::vector<incompatibility>& rows) {
   reject_split_rounds(rows);
   reject_split_training(rows);
+}
+
+bool is_about_split(const incompatibility& row) {
+  return row.other.holds == split_model_feature.holds;
 }
 
 void warn_with_split(std::vector<incompatibility>& rows) {

@@ -31,7 +31,8 @@ inline const std::vector<feature> features_with_plug_ins{
      "strategy.personal=[]; strategy.trainable=[]"},
     {"split", "split.parts=2",
      "swarm.nodes=14; model.kind=pretrained; model.folder=tests/conformance/gpt2/model; "
-     "data.kind=text; data.path=tests/conformance/gpt2/text.txt; data.length=2"},
+     "data.kind=text; data.path=tests/conformance/gpt2/text.txt; data.length=2; "
+     "strategy.trainable=[]"},  // as above; split_run_test.cpp trains adapters
     {"agents", "radio.agents=[{name: lamp, port: native}]; radio.speed=100", "model.hidden=relu",
      effect::report},
 };

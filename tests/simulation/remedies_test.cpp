@@ -35,7 +35,7 @@ swarm_verdict verdict_on(settings all) try {
                                     has("host") ? "a" : ""};
   const bool rule = has("rule"), start = has("start"), strategies = has("strategies"),
              environment = has("environment");
-  const bool guest = has("guest"), tiny_range = has("tiny_range");
+  const bool guest = has("guest"), tiny_range = has("tiny_range"), metrics = has("metrics");
   auto options = options_of(all);
   if (!options) return {};
   if (guest) options->hosts.list.back().peer = "invited by a";
@@ -44,6 +44,7 @@ swarm_verdict verdict_on(settings all) try {
   own.data.reset();
   if (rule) own.rules = [] { return aggregation::make_rule(aggregation_options{}).value(); };
   if (start) own.start = [](const auto&) { return messages::tensor(); };
+  if (metrics) own.metrics = [](const auto&) { return decltype(run_result::metrics)(); };
   if (strategies) add_clients(own, *options, false);
   if (environment) own.environment = [] { return std::unique_ptr<optimizers::environment>(); };
   actors::plan_swarm(*options, own, context);

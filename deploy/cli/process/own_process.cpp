@@ -46,6 +46,10 @@ void open_standard_streams() {
 void explain_uncaught_bad_alloc() {
   static const std::terminate_handler before = std::set_terminate([] {
     try {
+      // A thread without room for its stack can end the process without a bad_alloc.
+      constexpr std::size_t few_stacks = std::size_t{32} << 20U;
+      void* volatile probe = ::operator new(few_stacks);
+      ::operator delete(probe);
       if (const auto uncaught = std::current_exception()) std::rethrow_exception(uncaught);
     } catch (const std::bad_alloc&) {
       std::cerr << "starling: " << optimizers::out_of_memory_text();
