@@ -77,6 +77,10 @@ void reject_split_rounds(std::vector<incompatibility>& rows) {
   exclude_from_split(rows,
                      {{"rounds.patience", [](facts f) { return f.options.rounds.patience > 0; }}},
                      "the stages do not keep their best parameters", "use rounds.until_loss_below");
+}
+
+void reject_split_protections(std::vector<incompatibility>& rows) {
+  using namespace features;
   exclude_from_split(rows,
                      {{"privacy.epsilon", [](facts f) { return f.options.privacy.enabled(); }},
                       {"secure_aggregation.enabled",
@@ -96,6 +100,9 @@ void reject_split_rounds(std::vector<incompatibility>& rows) {
         has_attack_beyond_stage}},
       "a simulated stage forges only its gradients and its own update",
       "use an attack such as sign_flip");
+}
+
+void reject_split_hosts(std::vector<incompatibility>& rows) {
   exclude_from_split(rows,
                      {{"hosts.list with seats, gateways, other roles or hosts without nodes",
                        [](facts f) {
@@ -154,6 +161,8 @@ void reject_split_training(std::vector<incompatibility>& rows) {
 
 void reject_with_split(std::vector<incompatibility>& rows) {
   reject_split_rounds(rows);
+  reject_split_protections(rows);
+  reject_split_hosts(rows);
   reject_split_training(rows);
 }
 

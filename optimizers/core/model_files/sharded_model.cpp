@@ -47,7 +47,7 @@ std::vector<std::pair<fs::path, safetensors_header>> all_parts(const std::vector
       if (!notes.contains("parts") || !notes.contains("part") || !notes.contains("part_of"))
         reject_model_file(file, "it is a whole model, not a part of one");
       auto& [first_file, first] = found.try_emplace(notes["part"], file, header).first->second;
-      if (first.metadata["part_of"] == notes["part_of"] && first.metadata != notes &&
+      if (first.metadata["part_of"] == notes["part_of"] &&
           first.metadata["content_hash"] != notes["content_hash"])
         reject_model_file(
             file, "it differs from " + first_file.string() +
