@@ -93,6 +93,8 @@ auto member_actor<Core>::resume(caf::execution_unit* worker, std::size_t message
   for (std::size_t at = 0; at < sizeof(*this); at += cache_line_bytes) {
     __builtin_prefetch(bytes + at);
   }
+  // A single node waits for nobody, and would keep the monitor off the only thread.
+  if (wires_->shared->graph->members() == 1) messages_max = 1;
   return resume_on_workers(*this, *wires_->shared, worker, messages_max);
 }
 
@@ -143,7 +145,7 @@ template <class Core>
 bool member_actor<Core>::may_step_at_once() {
   const auto& shared = *wires_->shared;
   return started_ && !shared.trace && shared.options.rounds.mode != round_mode::asynchronous &&
-         mailbox().empty();
+         shared.graph->members() > 1 && mailbox().empty();
 }
 
 template <class Core>
