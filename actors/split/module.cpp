@@ -78,7 +78,7 @@ void resume_split(plan& run, const plug_ins& own, const prepared& out) {
              "were not saved");
 }
 
-void forecast_split(memory_forecast& out, const plug_ins& own, bool /*data_elsewhere*/) {
+void forecast_split(memory_forecast& out, const plug_ins& own) {
   const auto& o = out.known.run.options;
   if (o.script.enabled())
     throw invalid_swarm(

@@ -51,7 +51,7 @@ struct registry {
   module_hook<remote_worker*(stand_in*)> as_worker{"edge"};
   module_hook<plan(swarm_options, const plug_ins&, const run_context&)> plan_split{"split"};
   module_hook<prepared(swarm_options, const plug_ins&)> prepare_split{"split"};
-  module_hook<void(struct memory_forecast&, const plug_ins&, bool)> forecast_split{"split"};
+  module_hook<void(struct memory_forecast&, const plug_ins&)> forecast_split{"split"};
 
   // Preparation.
   module_hook<void(plan&)> add_buckets{"secure"};

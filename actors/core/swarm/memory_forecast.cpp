@@ -104,7 +104,7 @@ memory_forecast forecast_memory(const swarm_options& options, const plug_ins& ow
   run = plan_swarm(options, own, context);
   forecast.threads = how.threads;
   if (options.split.enabled()) {
-    modules().forecast_split(forecast, own, how.data_elsewhere);
+    modules().forecast_split(forecast, own);
     return forecast;
   }
   forecast.sizes = find_workload(forecast.known, own, how);

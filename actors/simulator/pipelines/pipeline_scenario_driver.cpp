@@ -44,12 +44,14 @@ void draw_pipeline_training(scenario& drawn, messages::random_source& random) {
   optimizers::decoder_shape shape{o.split.parts - 1 + random.below(3), 4, 2, 3};
   shape.vocabulary = 7;
   auto stack = optimizers::decoder_layers(shape);
-  if (draws(4, "dropout")) stack.insert(stack.begin() + 1, "dropout 0.1");
+  const bool has_dropout = draws(4, "dropout");
+  if (has_dropout) stack.insert(stack.begin() + 1, "dropout 0.1");
   o.model = model::network{stack, draws(4, "recompute")};
   strategy::local_work work{.batch = 1 + random.below(10),
                             .local_steps = 1 + random.below(2),
                             .micro_batches = 1 + random.below(10)};
-  if (draws(3, "clip")) work.clip = 0.5F;
+  // Dropout can zero all four values of a token, and the gradient of layer norms then explodes.
+  if (draws(3, "clip") || has_dropout) work.clip = 0.5F;
   if (draws(6, "trainable")) work.trainable = {"tokens"};
   o.strategy = draws(2, "adamw") ? strategy::options(strategy::adamw{.work = work})
                                  : strategy::sgd{.momentum = 0.5F, .work = work};

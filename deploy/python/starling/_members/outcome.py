@@ -76,7 +76,8 @@ def model_files(members: LocalMembers, name: str, tensors: Mapping[str, Tensor],
 def with_saved_models(result: Result, folder: str, name: str = "model") -> Result:
     """Replaces the flat parameters by those of the report's files, unless these are encrypted."""
     try:
-        tensors = tensor_file.read(f"{folder}/{name}.safetensors").tensors
+        tensors = (tensor_file.read_parts(folder)
+                   or tensor_file.read(f"{folder}/{name}.safetensors").tensors)
     except ValueError:
         return result
     return dataclasses.replace(

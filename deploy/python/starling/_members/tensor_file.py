@@ -68,6 +68,12 @@ def read(path: str | os.PathLike[str]) -> TensorFile:
     return _joined(file, [_read_file(file)])
 
 
+def read_parts(folder: str) -> dict[str, Tensor]:
+    """Reads the parts of a split model that a run's folder has; on a host, only its own."""
+    files = sorted(pathlib.Path(folder).glob("part-*.safetensors"))
+    return {name: one for file in files for name, one in _read_file(file).tensors.items()}
+
+
 def _joined(path: pathlib.Path, files: list[TensorFile]) -> TensorFile:
     """Joins the shards of a large model, or the parts of a split one."""
     if len(files) == 1 and "part_of" not in files[0].metadata:
