@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <functional>
 #include <optional>
@@ -61,6 +62,12 @@ class peer_registry {
 
   /// Null for one that is not registered; the banned are found all the same.
   [[nodiscard]] const registration* find(const peer_id& id) const;
+  /// Whether there are peers, and each has this capability.
+  [[nodiscard]] bool all_have(std::string_view capability) const {
+    return !peers_.empty() && std::ranges::all_of(peers_, [&](const auto& one) {
+      return std::ranges::count(one.second.capabilities, capability) > 0;
+    });
+  }
   [[nodiscard]] std::size_t size() const { return peers_.size(); }
   [[nodiscard]] const std::string& swarm() const { return options_.swarm; }
 

@@ -134,6 +134,8 @@ registration make_registration(const identity& self, registration_terms terms) {
   r.agreement = self.agreement().public_key();
   r.roles = terms.roles;
   r.capabilities = std::move(terms.capabilities);
+  if (terms.salts && r.capabilities.size() < capabilities_max)
+    r.capabilities.emplace_back(salt_capability);
   std::sort(r.capabilities.begin(), r.capabilities.end());
   r.capabilities.erase(std::unique(r.capabilities.begin(), r.capabilities.end()),
                        r.capabilities.end());

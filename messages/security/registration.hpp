@@ -68,7 +68,11 @@ struct registration_terms {
   std::vector<std::string> capabilities;  ///< Put into order and made unique.
   wall_time joined;
   std::string swarm;
+  bool salts = true;  ///< Adds `salt_capability`, if there is room.
 };
+
+/// The peer opens salted envelopes: see docs/protocols/envelope.md.
+inline constexpr std::string_view salt_capability = "salt";
 
 /// Whether a swarm may have this name: 1 … `swarm_name_max` bytes.
 bool valid_swarm_name(std::string_view name);

@@ -38,6 +38,7 @@ struct two_peers {
     terms.capabilities = {suite == aead_suite::aes_256_gcm ? "aes-256-gcm" : "xchacha20-poly1305"};
     terms.joined = start;
     terms.swarm = "bench";
+    terms.salts = false;  // as between hosts
     own_a = make_registration(a, terms);
     own_b = make_registration(b, terms);
     static_cast<void>(registry.admit(own_a));

@@ -11,6 +11,10 @@ namespace {
 /// A stream's window as it is written down: whose, 0 or 1 for direct or topics, and the window.
 constexpr std::size_t saved_size = peer_id::size + 1 + replay_window::state_size;
 
+bool offers_salt(const std::vector<std::string>& capabilities) {
+  return std::ranges::count(capabilities, salt_capability) > 0;
+}
+
 void append(std::vector<std::byte>& out, const peer_id& id, bool topic, const replay_window& seen) {
   const auto state = seen.save();
   out.insert(out.end(), id.value.begin(), id.value.end());
@@ -90,11 +94,14 @@ inbound_stream* envelope_endpoint::stream_of(const known_envelope& known, wall_t
   peer_streams* streams = streams_of(known.sender(), now);
   if (streams == nullptr) return nullptr;
   const auto& header = known.header();
-  const bool upgraded = header.session != session_tag{0};
-  if (!header.topic.empty()) return !upgraded && streams->topic ? &*streams->topic : nullptr;
-  if (!upgraded) return &*streams->direct;
-  const bool same = streams->upgraded_out && streams->upgraded_out->session() == header.session;
-  return same ? &*streams->upgraded : nullptr;
+  const bool is_direct = header.topic.empty();
+  if (is_direct && streams->upgraded_out && streams->upgraded_out->session() == header.session)
+    return &*streams->upgraded;
+  auto& stream = is_direct ? streams->direct : streams->topic;
+  if (!stream || (header.session != session_tag{0} && !offers_salt(known.sender().capabilities)))
+    return nullptr;
+  stream->accept_salts();
+  return &*stream;
 }
 
 result<std::span<std::byte>, envelope_refusal> envelope_endpoint::seal(const peer_id& to,
@@ -110,6 +117,7 @@ result<std::span<std::byte>, envelope_refusal> envelope_endpoint::seal(const pee
   if (std::find(kinds.begin(), kinds.end(), message.kind) != kinds.end()) {
     message.always_signed = true;
   }
+  streams->out->set_salted(offers_salt(capabilities_) && offers_salt(peer->capabilities));
   auto& stream = streams->upgraded_out ? *streams->upgraded_out : *streams->out;
   return stream.seal(to, message, now, out.first(std::min(out.size(), options_.frame_max)));
 }
@@ -125,6 +133,7 @@ result<std::span<std::byte>, envelope_refusal> envelope_endpoint::publish(
                                      topic_root(*options_.shared, self_.id(), rules_.swarm)},
                         now);
   }
+  topics_out_->set_salted(offers_salt(capabilities_) && registry_.all_have(salt_capability));
   return topics_out_->seal(topic, message, now,
                            out.first(std::min(out.size(), options_.frame_max)));
 }

@@ -30,6 +30,9 @@ class inbound_stream {
   /// Goes on from what was seen before, with the same keys or others.
   void restore(const replay_window& seen) { seen_ = seen; }
 
+  /// From now on, a header's session other than 0 is a salt.
+  void accept_salts() { accepts_salts_ = true; }
+
  private:
   aead_suite suite_;
   key_material root_;
@@ -37,6 +40,7 @@ class inbound_stream {
   std::optional<epoch_number> cached_epoch_;  ///< Of the last envelope that was taken.
   aead_key cached_key_;
   bool introduced_ = false;
+  bool accepts_salts_ = false;
 };
 
 }  // namespace starling::messages

@@ -76,6 +76,13 @@ result<std::span<std::byte>, envelope_refusal> outbound_stream::seal(envelope_he
   header.deadline = message.deadline;
   header.correlation = message.correlation;
   const bool is_signed = header.by == authentication::signed_by_sender;
+  const auto hash =
+      is_signed || salted_ ? std::optional(hash_payload(message.payload)) : std::nullopt;
+  std::optional<aead_key> own_key;
+  if (salted_) {
+    header.session = envelope_salt(terms_.root, write_header(header, out), hash.value().bytes());
+    own_key = salted_key(terms_.root, header.epoch, header.session);
+  }
   const auto header_bytes = write_header(header, out);
   if (header_bytes.empty()) return failure{envelope_refusal::no_room};
   msgpack_writer rest(out.subspan(header_bytes.size()));
@@ -83,13 +90,13 @@ result<std::span<std::byte>, envelope_refusal> outbound_stream::seal(envelope_he
   const auto body = rest.binary_space(signature_size + message.payload.size() + aead_tag_size);
   if (body.empty()) return failure{envelope_refusal::no_room};
   if (is_signed) {
-    const auto by = sign_envelope(self_->signing(), header_bytes, hash_payload(message.payload));
+    const auto by = sign_envelope(self_->signing(), header_bytes, hash.value());
     std::copy(by.value.begin(), by.value.end(), body.begin());
   }
   std::copy(message.payload.begin(), message.payload.end(),
             body.begin() + static_cast<std::ptrdiff_t>(signature_size));
   const auto nonce = envelope_nonce(header.sequence, header.time);
-  if (!seal_in_place(terms_.suite, key_, nonce, header_bytes, body)) {
+  if (!seal_in_place(terms_.suite, own_key ? *own_key : key_, nonce, header_bytes, body)) {
     return failure{envelope_refusal::no_session};
   }
   ++last_;

@@ -60,6 +60,9 @@ class outbound_stream {
   /// Signs the next envelope, whatever it is: for a recipient that has started anew.
   void introduce_again() { introduced_ = false; }
 
+  /// Gives each envelope a key of its own: for a root that other processes may have too.
+  void set_salted(bool salted) { salted_ = salted; }
+
   [[nodiscard]] session_tag session() const { return terms_.session; }
 
  private:
@@ -74,6 +77,7 @@ class outbound_stream {
   sequence_number last_;
   std::optional<epoch_number> epoch_;
   aead_key key_;
+  bool salted_ = false;
   std::uint64_t sealed_ = 0;  ///< With this key.
   bool introduced_ = false;   ///< Whether a signed envelope was sealed with this key.
 };

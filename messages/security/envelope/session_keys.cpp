@@ -74,13 +74,16 @@ session_roots both_directions(session_tag tag, const key_material& from, const i
 }
 
 /// A name for the session that tells nothing of its keys; never 0.
-session_tag tag_of(const key_material& from, const agreement_key& low, const agreement_key& high) {
+session_tag tag_for(const key_material& from, const purpose& what) {
   std::array<std::byte, 8> bytes{};
-  static_cast<void>(hkdf_expand(
-      from, purpose("starling/session tag/1").add(low.bytes()).add(high.bytes()).bytes(), bytes));
+  static_cast<void>(hkdf_expand(from, what.bytes(), bytes));
   std::uint64_t tag = 0;
   for (const std::byte b : bytes) tag = tag << 8U | std::to_integer<std::uint64_t>(b);
   return session_tag{std::max<std::uint64_t>(tag, 1)};
+}
+
+session_tag tag_of(const key_material& from, const agreement_key& low, const agreement_key& high) {
+  return tag_for(from, purpose("starling/session tag/1").add(low.bytes()).add(high.bytes()));
 }
 
 std::int64_t hour_of(wall_time t) {
@@ -139,6 +142,17 @@ aead_key epoch_key(const key_material& root, epoch_number epoch) {
   aead_key out;
   static_cast<void>(hkdf_expand(root, info, out.mutate()));
   return out;
+}
+
+session_tag envelope_salt(const key_material& root, std::span<const std::byte> header,
+                          std::span<const std::byte> payload_hash) {
+  return tag_for(root, purpose("starling/salt/1").add(payload_hash).add(header));
+}
+
+aead_key salted_key(const key_material& root, epoch_number epoch, session_tag salt) {
+  std::array<std::byte, 8> bytes{};
+  put_little_endian(bytes, salt.value);
+  return epoch_key(hkdf_expand(root, purpose("starling/salted root/1").add(bytes).bytes()), epoch);
 }
 
 aead_nonce envelope_nonce(sequence_number number, wall_time time) {

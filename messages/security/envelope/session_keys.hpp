@@ -61,6 +61,13 @@ bool near(epoch_number epoch, wall_time now);
 /// The key of one epoch.
 aead_key epoch_key(const key_material& root, epoch_number epoch);
 
+/// A pseudorandom salt for one envelope; never 0. It follows from the content, as in AES-SIV, so it
+/// also differs between forked processes. `header` has the session 0.
+session_tag envelope_salt(const key_material& root, std::span<const std::byte> header,
+                          std::span<const std::byte> payload_hash);
+
+aead_key salted_key(const key_material& root, epoch_number epoch, session_tag salt);
+
 /// Never twice under one key: the number of the envelope in its stream, then its time.
 aead_nonce envelope_nonce(sequence_number number, wall_time time);
 

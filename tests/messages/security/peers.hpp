@@ -22,8 +22,9 @@ inline starling::messages::identity peer(unsigned number) {
           counting<starling::messages::agreement_seed>(number + 100)};
 }
 
+/// Without salts, as in the vectors of the first release.
 inline starling::messages::registration_terms terms() {
-  return {starling::messages::role::contributor, {"zstd", "lz4"}, noon, swarm_name};
+  return {starling::messages::role::contributor, {"zstd", "lz4"}, noon, swarm_name, false};
 }
 
 inline starling::messages::registration registered(unsigned number) {

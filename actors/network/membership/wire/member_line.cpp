@@ -36,8 +36,10 @@ std::vector<std::byte> packed(const T& what) {
 
 messages::registration registered_for_members(const own_identity& self) {
   const auto& r = self.registration;
+  auto capabilities = r.capabilities;
+  if (capabilities.size() == messages::capabilities_max) capabilities.pop_back();  // for the salt
   return messages::make_registration(self.keys,
-                                     {r.roles, r.capabilities, r.joined, r.swarm + "/members"});
+                                     {r.roles, capabilities, r.joined, r.swarm + "/members"});
 }
 
 messages::registry_options registry_of(const messages::registration& own, std::size_t peers) {

@@ -76,6 +76,37 @@ TEST_CASE("envelopes are made to the byte as other code makes them from the page
   CHECK(to_hex(*sealed) == expected["aes"]);
 }
 
+TEST_CASE("two programs with one key file and one clock do not repeat a key stream") {
+  const auto current = [](unsigned number) {
+    return make_registration(peer(number), {role::contributor, {}, noon, swarm_name});
+  };
+  auto registry = acquainted(0);
+  for (const unsigned number : {1U, 2U}) REQUIRE(registry.admit(current(number)));
+  const auto one = peer(1);
+  const auto first_envelope = [&](unsigned to, std::string_view text) {
+    envelope_endpoint program(one, current(1), registry, usual());
+    bytes buffer(1000);
+    const auto payload = plain(text);
+    buffer.resize((to == 0 ? program.publish("rounds", {chatter, payload}, noon, buffer)
+                           : program.seal(peer(to).id(), {chatter, payload}, noon, buffer))
+                      .value()
+                      .size());
+    return buffer;
+  };
+  const auto repeats_key_stream = [&](unsigned to) {
+    const auto a = first_envelope(to, "a, and the same end");
+    const auto b = first_envelope(to, "b, and the same end");
+    CHECK(member(std::max(to, 2U), registry).open(a) == "'a, and the same end'");
+    return std::equal(a.end() - 32, a.end() - 16, b.end() - 32);
+  };
+  CHECK(to_hex(first_envelope(2, "hello")) == golden()["salted"]);
+  CHECK_FALSE(repeats_key_stream(2));
+  CHECK_FALSE(repeats_key_stream(0));
+  REQUIRE(registry.admit(registered(3)));  // of an earlier release, which opens no salted envelope
+  CHECK(repeats_key_stream(3));
+  CHECK(repeats_key_stream(0));
+}
+
 TEST_CASE("envelopes that other code made from the page are opened") {
   auto made = golden();
   const auto registry = acquainted(2);

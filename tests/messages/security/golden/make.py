@@ -66,12 +66,19 @@ def binary(b):
 
 
 def envelope(sender, to, root, *, suite, kind, signed, sequence, payload, deadline=0,
-             correlation=0, compression=0, session=0, swarm=SWARM, now=NOON):
+             correlation=0, compression=0, session=0, swarm=SWARM, now=NOON, salted=False):
     epoch = now // 3_600_000_000 * 256
     header = (b"\x9d" + number(1) + text(swarm) + number(kind) + number(1 if signed else 0)
               + number(compression) + number(session) + number(epoch) + binary(sender.id)
               + (text(to) if isinstance(to, bytes) else binary(to.id)) + number(sequence)
               + number(now) + number(deadline) + number(correlation))
+    if salted:
+        digest = hashlib.blake2b(payload, digest_size=32).digest()
+        salt = int.from_bytes(expand(root, b"starling/salt/1" + digest + header)[:8], "big") or 1
+        own = expand(root, b"starling/salted root/1" + struct.pack("<Q", salt))
+        return envelope(sender, to, own, suite=suite, kind=kind, signed=signed, sequence=sequence,
+                        payload=payload, deadline=deadline, correlation=correlation,
+                        compression=compression, session=salt, swarm=swarm, now=now)
     plain = payload
     if signed:
         digest = hashlib.blake2b(payload, digest_size=32).digest()
@@ -123,6 +130,8 @@ def main():
                           payload=b"hello").hex())
     print("topic", envelope(one, b"rounds", topic, suite=1, kind=1, signed=True, sequence=first,
                             payload=b"").hex())
+    print("salted", envelope(one, two, roots[1], suite=1, kind=1, signed=True, sequence=first,
+                             payload=b"hello", salted=True).hex())
 
 
 if __name__ == "__main__":
