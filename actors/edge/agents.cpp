@@ -72,12 +72,17 @@ std::string refuse_agent(const agent_options& one, const radio_options& all,
       return {};
     return " is " +
            std::to_string(std::ranges::count(rates, 0U, &transports::lora_data_rate::payload_max)) +
-           " … " + std::to_string(rates.size() - 1) + " in this region";
+           " … " + std::to_string(rates.size() - 1) + " in this region" +
+           (rate < 2 && rates[2].payload_max > 0 ? ", or from 0 with dwell_limit: false" : "");
   };
-  if (const auto why = unusable(one.data_rate, transports::data_rates(all.region)); !why.empty())
+  if (!one.dwell_limit && all.region == link::lora_region::us915)
+    return "us915 always has its dwell limit (accepted: dwell_limit: true)";
+  if (const auto why = unusable(one.data_rate, transports::data_rates(all.region, one.dwell_limit));
+      !why.empty())
     return "data_rate" + why;
   if (one.downlink_rate) {
-    if (const auto why = unusable(*one.downlink_rate, transports::downlink_rates(all.region));
+    if (const auto why =
+            unusable(*one.downlink_rate, transports::downlink_rates(all.region, one.dwell_limit));
         !why.empty())
       return "downlink_rate" + why;
   }

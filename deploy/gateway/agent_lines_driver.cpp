@@ -9,6 +9,7 @@
 #include "actors/core/plan/plug_ins.hpp"
 #include "actors/edge/gateway/native_agent.hpp"
 #include "actors/edge/gateway/stand_in.hpp"
+#include "deploy/gateway/airtime_file_driver.hpp"
 #include "deploy/gateway/emulator_driver.hpp"
 #include "deploy/gateway/enrolment_driver.hpp"
 #include "deploy/gateway/mqtt_login_driver.hpp"
@@ -65,6 +66,25 @@ actors::agent_line real_line(const agent_options& agent, const radio_options& ra
   return {*std::move(pipe), credentials_of(agent, gateway_seeds(radio), public_text)};
 }
 
+/// Charges the channel, which all real LoRa agents share, with the gateway's earlier airtime.
+std::shared_ptr<airtime_file> open_airtime_file(
+    const radio_options& radio, transports::airtime_scheduler& channel,
+    const std::function<void(const std::string&, bool)>& say) {
+  auto file = std::make_shared<airtime_file>(radio.key.string() + ".airtime",
+                                             [say](const auto& text) { say(": " + text, true); });
+  transports::radio_time total{};
+  for (const auto& turn : file->earlier()) {
+    channel.restore(turn.gateway, turn.end);
+    total += turn.gateway;
+  }
+  if (total.count() > 0)
+    say(": its gateway was on air for " +
+            std::to_string(std::chrono::ceil<std::chrono::seconds>(total).count()) +
+            " s in the last hour, which counts towards the duty cycle",
+        false);
+  return file;
+}
+
 std::vector<agent_options> agents_of_this_process(const actors::plan& run) {
   std::vector<agent_options> agents;
   for (std::uint32_t i = 0; i < run.agents.size(); ++i) {
@@ -87,6 +107,7 @@ std::shared_ptr<actors::agent_metrics> attach_agents(
   // All agents share this wait, so a silent broker delays the start only once.
   const auto connect_by = std::chrono::steady_clock::now() + std::chrono::seconds(10);
   bool emulates = false;
+  std::shared_ptr<airtime_file> airtime;
   for (std::uint32_t i = 0; i < run.agents.size(); ++i) {
     if (!run.lives_here({i})) continue;
     const auto& agent = radio.agents[i];
@@ -112,7 +133,14 @@ std::shared_ptr<actors::agent_metrics> attach_agents(
     };
     line.on_problem = [say](const std::string& text) { say(' ' + text, true); };
     line.on_counts = [metrics, name = agent.name](const auto& all) { metrics->update(name, all); };
+    const bool is_limited = !agent.emulated() && run.agents[i]->channel().duty() < 1;
+    if (is_limited && !airtime) airtime = open_airtime_file(radio, run.agents[i]->channel(), say);
+    if (is_limited) line.on_turn = std::bind_front(&airtime_file::record, airtime, agent.name);
     run.agents[i]->attach(std::move(line));
+    if (!is_limited) continue;
+    for (const auto& turn : airtime->earlier()) {
+      if (turn.agent_name == agent.name) run.agents[i]->restore_airtime(turn.agent, turn.end);
+    }
   }
   if (emulates && radio.speed > 1)
     tell("the clock of emulated agents and their radios runs " +

@@ -173,7 +173,7 @@ class Firmware(unittest.TestCase):
             self.assertGreater(result["accuracy"], 0.3)
         self.call(self.starling, "keygen", "--force", "-o", "gateway.key")
         self.assertEqual(self.run_swarm(virtual=False, status=1)["agents"]["leaf0"]["updates"], 0)
-        self.assertIn("agent leaf0 is refused: other_key", self.said)
+        self.assertIn("agent leaf0 is rejected: other_key", self.said)
 
     def test_an_image_without_libsodium_learns_its_own_samples_through_mosquitto(self):
         rows = [f"{(-1) ** i},{i % 7 / 7},{i % 2}\n" for i in range(200)]
@@ -201,7 +201,7 @@ class Firmware(unittest.TestCase):
         threading.Thread(daemon=True, target=lambda: [
             modem.publish("farm/leaf/up", up) for up in iter(lambda: line.recv(999), b"")]).start()
         self.run_swarm(virtual=False, status=1)
-        self.assertIn("is refused: model_too_large", self.said)
+        self.assertIn("is rejected: model_too_large", self.said)
         result = self.run_swarm("data.kind=csv", "data.path=rows.csv", "data.scale=none",
                                 virtual=False)
         self.assertEqual((result["agents"]["leaf0"]["updates"], result["accuracy"]), (3, 1))

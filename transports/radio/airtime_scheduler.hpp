@@ -32,9 +32,10 @@ class airtime_ledger {
       total_ -= spent_.front().airtime;
   }
 
- private:
   /// A minute more, for timers that fire late and answers of a busy agent.
   static constexpr radio_time window = std::chrono::minutes(61);
+
+ private:
   struct entry {
     radio_time airtime, end;
   };
@@ -50,6 +51,8 @@ class airtime_scheduler {
   explicit airtime_scheduler(double duty) : duty_(duty), gateway_(duty) {}
 
   [[nodiscard]] double duty() const { return duty_; }
+  /// Counts a transmission of an earlier run, before the first turn and in the order of `end`.
+  void restore(radio_time airtime, radio_time end) { gateway_.spend(airtime, end); }
   /// When the gateway transmits for `sending`; then nobody else is called for `listening`.
   radio_time reserve(radio_time now, radio_time sending, radio_time listening) {
     const std::scoped_lock lock(mutex_);

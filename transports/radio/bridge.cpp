@@ -56,6 +56,9 @@ void bridge::reserve(radio_time now) {
 void bridge::transmit(radio_time now) {
   next_packet_ = now;
   ++counts_.packets_down;
+  if (parts_.on_turn)
+    parts_.on_turn(parts_.link.airtime(turn_->packet.size(), direction::downlink),
+                   std::max(radio_time(), listening_ - parts_.link.turnaround()));
   if (carry(0, turn_->packet.size())) put(line_port::radio, turn_->packet);
   due_ = next_packet_ + listening_;
   ++downlinks_since_poll_;

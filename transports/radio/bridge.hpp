@@ -35,6 +35,8 @@ class bridge {
     std::function<void(const std::string&)> on_log{};  ///< The agent's lines, in printable ASCII.
     /// Each packet with its airtime; the gateway is station 0, the agent 1.
     std::function<void(const transmission&, radio_time)> on_air{};
+    /// Before each turn: the airtime of the gateway, and what it allows the agent.
+    std::function<void(radio_time, radio_time)> on_turn{};
   };
   /// Half an answer is dropped once its agent is `silent` and was last heard so long ago. Time
   /// alone says nothing: a duty cycle may stretch a block over hours.
@@ -45,6 +47,8 @@ class bridge {
 
   explicit bridge(parts given);
 
+  /// As `airtime_scheduler::restore`, for the agent's transmitter.
+  void restore_airtime(radio_time airtime, radio_time end) { agent_ledger_.spend(airtime, end); }
   /// Gives up what was under way.
   void ask(std::span<const std::byte> block, radio_time now);
   /// When `next_deadline` has passed. Returns the answer, once it is whole.

@@ -14,7 +14,7 @@ radio_time lora_modulation::time_on_air(std::size_t bytes) const {
   return symbol * (4 * (preamble_symbols + 8 + blocks * coding_denominator) + 17) / 4;
 }
 
-std::span<const lora_data_rate> data_rates(starling::link::lora_region region) {
+std::span<const lora_data_rate> data_rates(starling::link::lora_region region, bool dwell_limit) {
   static constexpr lora_data_rate eu868[] = {{{12}, 51}, {{11}, 51}, {{10}, 51},     {{9}, 115},
                                              {{8}, 222}, {{7}, 222}, {{7, 250}, 222}};
   static constexpr lora_data_rate us915[] = {
@@ -23,13 +23,16 @@ std::span<const lora_data_rate> data_rates(starling::link::lora_region region) {
                                              {{8}, 125}, {{7}, 222}, {{7, 250}, 222}};
   static constexpr lora_data_rate au915[] = {{{12}, 0},  {{11}, 0},  {{10}, 11},     {{9}, 53},
                                              {{8}, 125}, {{7}, 222}, {{8, 500}, 222}};
-  if (region == starling::link::lora_region::as923) return as923;
-  if (region == starling::link::lora_region::au915) return au915;
+  static constexpr lora_data_rate au915_unlimited[] = {
+      {{12}, 51}, {{11}, 51}, {{10}, 51}, {{9}, 115}, {{8}, 222}, {{7}, 222}, {{8, 500}, 222}};
+  if (region == starling::link::lora_region::as923) return dwell_limit ? as923 : eu868;
+  if (region == starling::link::lora_region::au915) return dwell_limit ? au915 : au915_unlimited;
   if (region == starling::link::lora_region::eu868) return eu868;
   return us915;
 }
 
-std::span<const lora_data_rate> downlink_rates(starling::link::lora_region region) {
+std::span<const lora_data_rate> downlink_rates(starling::link::lora_region region,
+                                               bool dwell_limit) {
   using enum starling::link::lora_region;
   static constexpr lora_data_rate from_dr8[] = {{},
                                                 {},
@@ -46,7 +49,7 @@ std::span<const lora_data_rate> downlink_rates(starling::link::lora_region regio
                                                 {{8, 500}, 222},
                                                 {{7, 500}, 222}};
   if (region == us915 || region == au915) return from_dr8;
-  return data_rates(region);
+  return data_rates(region, dwell_limit);
 }
 
 std::optional<std::size_t> downlink_rate_of(const starling::link::radio& link,

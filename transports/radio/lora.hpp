@@ -32,8 +32,10 @@ struct lora_data_rate {
   std::size_t payload_max;  ///< Within the dwell time of 400 ms, where one applies. 0: unusable.
 };
 /// Of uplinks, DR0 first.
-std::span<const lora_data_rate> data_rates(starling::link::lora_region region);
-std::span<const lora_data_rate> downlink_rates(starling::link::lora_region region);
+std::span<const lora_data_rate> data_rates(starling::link::lora_region region,
+                                           bool dwell_limit = true);
+std::span<const lora_data_rate> downlink_rates(starling::link::lora_region region,
+                                               bool dwell_limit = true);
 
 /// The one that is set; else, behind a network server outside EU868, the plan's default for RX2,
 /// which Class C uses. None: downlinks have the rate of the uplinks.
@@ -49,8 +51,8 @@ std::optional<double> duty_cycle(starling::link::lora_region region, double mega
 /// slower after four polls in a row without an answer. It never moves to a wider channel.
 class adaptive_data_rate {
  public:
-  adaptive_data_rate(starling::link::lora_region region, std::size_t first)
-      : rates_(data_rates(region)), now_(first) {}
+  adaptive_data_rate(starling::link::lora_region region, std::size_t first, bool dwell_limit = true)
+      : rates_(data_rates(region, dwell_limit)), now_(first) {}
   void heard(double snr_db);
   void unanswered();
   [[nodiscard]] const lora_data_rate& rate() const { return rates_[now_]; }

@@ -13,9 +13,9 @@ class radio {
  public:
   /// The data rates are among the region's.
   radio(const starling::link::radio& options, starling::link::lora_region region)
-      : options_(options), rate_(region, options.data_rate) {
+      : options_(options), rate_(region, options.data_rate, options.dwell_limit) {
     if (const auto rate = downlink_rate_of(options, region))
-      downlink_ = downlink_rates(region)[*rate];
+      downlink_ = downlink_rates(region, options.dwell_limit)[*rate];
   }
 
   [[nodiscard]] const starling::link::radio& options() const { return options_; }

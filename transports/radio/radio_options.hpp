@@ -35,6 +35,7 @@ struct radio {
   link::network_server network_server = link::network_server::none;
   std::size_t f_port = 1;  ///< With a network server: the LoRaWAN port of the packets.
   std::optional<std::size_t> downlink_rate{};  ///< LoRa; none: see `downlink_rate_of`.
+  bool dwell_limit = true;  ///< AS923 and AU915: a packet is on air for at most 400 ms.
 };
 
 /// How a gateway logs in to its MQTT broker. The options never hold the password itself.

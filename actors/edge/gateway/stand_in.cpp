@@ -29,7 +29,9 @@ void stand_in::attach(agent_line line) {
       channel_,
       std::move(line_.pipe),
       options_.emulated() ? std::optional(transports::air(seed_)) : std::nullopt,
-      line_.on_log});
+      line_.on_log,
+      {},
+      line_.on_turn});
 }
 
 /// A step of a batch becomes a step for each of its samples, as much shorter.
@@ -147,7 +149,7 @@ optimizers::proposal stand_in::propose(const messages::tensor& model) {
 
 void stand_in::tell_counts() {
   const char* const failure = dialogue_->failure();
-  const auto problem = failure != nullptr  ? std::string("is refused: ") + failure
+  const auto problem = failure != nullptr  ? std::string("is rejected: ") + failure
                        : bridge_->silent() ? "does not answer"
                                            : "";
   if (std::exchange(problem_, problem) != problem && !problem.empty()) line_.on_problem(problem);

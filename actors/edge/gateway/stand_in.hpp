@@ -22,6 +22,7 @@ struct agent_line {
   std::function<void(const std::string&)> on_problem = [](const auto&) {};
   /// All its counters, at each proposal.
   std::function<void(const std::map<std::string, std::uint64_t>&)> on_counts = [](const auto&) {};
+  decltype(transports::bridge::parts::on_turn) on_turn{};
 };
 
 /// Stands for an agent in the rounds, inside its leaf. It proposes within half of a round's
@@ -37,6 +38,11 @@ class stand_in final : public remote_worker {
 
   /// Before the run, in the process where its node lives.
   void attach(agent_line line);
+  [[nodiscard]] transports::airtime_scheduler& channel() const { return *channel_; }
+  /// Once it is attached: see `bridge::restore_airtime`.
+  void restore_airtime(transports::radio_time airtime, transports::radio_time end) {
+    bridge_.value().restore_airtime(airtime, end);
+  }
   /// What it streams to the agent, where it does.
   void draw_samples_from(optimizers::shard examples) { examples_ = std::move(examples); }
 

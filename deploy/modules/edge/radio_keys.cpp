@@ -112,6 +112,8 @@ std::string agent_conflict(const agent_options& one) {
   if (one.interval > std::chrono::seconds(4)) return "interval must be at most 4s";
   if (one.downlink_rate && one.kind != link::radio_class::lora)
     return "downlink_rate needs link: lora";
+  if (!one.dwell_limit && one.kind != link::radio_class::lora)
+    return "dwell_limit needs link: lora";
   if (one.baud != defaults.baud && one.kind != link::radio_class::wire &&
       !one.port.starts_with('/'))
     return "baud needs a serial device as port, or link: wire";
@@ -139,10 +141,15 @@ value<agent_options> agent_record() {
       &agent_options::downlink_rate,
       "LoRa: the data rate of downlinks, which for Class C is that of RX2. `auto` is `data_rate`; "
       "behind a network server it is 8 in us915 and au915, and 2 in as923."));
+  const auto write_downlink = record<agent_options>(parts, agent_conflict).write;
+  parts.push_back(agent_part("dwell_limit", flag(), &agent_options::dwell_limit,
+                             "LoRa in as923 and au915: a packet is on air for at most 400 ms. Set "
+                             "`false` only where the law and the network server allow it."));
   auto agent = record<agent_options>(std::move(parts), agent_conflict);
-  agent.write = [connection, write_short, write_connected,
+  agent.write = [connection, write_short, write_connected, write_downlink,
                  write_all = agent.write](const agent_options& one) {
-    if (one.downlink_rate) return write_all(one);
+    if (!one.dwell_limit) return write_all(one);
+    if (one.downlink_rate) return write_downlink(one);
     for (const auto& field : connection) {
       if (field.write(one) != field.write(agent_options())) return write_connected(one);
     }
@@ -179,8 +186,8 @@ std::vector<key> radio_keys() {
           "The gateway's key file, created by `starling keygen`. Emulated agents do not need it.",
           [](auto& o) { return &o.radio.key; }),
       make_key({"radio.images", set_by::file, hold::free, scope::training}, path(true),
-               "The directory that contains `BOARD/PROFILE.elf`. If empty, it is the output "
-               "directory of `deploy/firmware/build.sh`.",
+               "The folder that contains `BOARD/PROFILE.elf`. If empty, it is the output "
+               "folder of `deploy/firmware/build.sh`.",
                [](auto& o) { return &o.radio.images; }),
       make_key({"radio.mqtt.user", set_by::file, hold::on_resume, scope::training}, text(255, true),
                "The user name. If empty, the gateway sends none.",

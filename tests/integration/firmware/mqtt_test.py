@@ -130,6 +130,7 @@ class Mqtt(unittest.TestCase):
                          key_file="ca-gateway.key.pem")
         self.start_device(ChirpStack)
         self.assertIn("agent leaf: ChirpStack reports DOWNLINK_GATEWAY: busy", self.train())
+        self.assertIn("counts towards the duty cycle", self.train())
 
     def test_an_agent_trains_through_the_things_stack_with_a_key_from_the_environment(self):
         self.start_broker(PASSWORDS + TLS)

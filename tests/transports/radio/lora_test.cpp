@@ -52,6 +52,8 @@ TEST_CASE("a full uplink keeps the dwell time, and downlinks have their own limi
       CHECK(rate.modulation.time_on_air(rate.payload_max + lora_overhead_bytes).count() <= 400'000);
   }
   CHECK(data_rates(us915)[0].payload_max == 11);
+  for (const auto region : {as923, au915}) CHECK(data_rates(region, false)[0].payload_max == 51);
+  CHECK(downlink_rates(as923, false)[2].payload_max == 51);
   CHECK(downlink_rates(us915)[8].payload_max == 53);
   CHECK(downlink_rates(au915)[9].payload_max == 129);
 }
