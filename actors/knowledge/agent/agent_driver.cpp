@@ -284,6 +284,17 @@ void agent::ban(const author_id& author, const std::string& reason) {
   });
 }
 
+void agent::lift_ban(const author_id& author) {
+  state_->call(
+      [&](agent_core& core, peer_time /*now*/) { throw_if_failed(core.logs().lift_ban(author)); });
+}
+
+void agent::adopt_bans(const author_id& former_coordinator) {
+  state_->call([&](agent_core& core, peer_time /*now*/) {
+    throw_if_failed(core.logs().adopt_bans(former_coordinator));
+  });
+}
+
 std::vector<banned_author> agent::bans() const {
   return state_->call([](agent_core& core, peer_time /*now*/) { return core.logs().bans(); });
 }
@@ -327,7 +338,9 @@ std::string agent::invite(const std::string& role, std::chrono::seconds valid_fo
 std::string agent::renew(const author_id& member, std::string role,
                          std::chrono::seconds valid_for) const {
   if (std::ranges::count(bans(), member, &banned_author::author) > 0)
-    throw agent_error(fault::banned, "a banned agent cannot be renewed");
+    throw agent_error(
+        fault::banned,
+        "a banned agent cannot be renewed; once its ban is lifted, give it a new ticket");
   for (const auto& one : agents()) {
     if (role.empty() && one.id == member) role = one.role;
   }

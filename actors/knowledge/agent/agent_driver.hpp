@@ -111,10 +111,15 @@ class agent {
   [[nodiscard]] std::vector<std::byte> export_state();
   merge_counts merge(std::span<const std::byte> exported);
 
-  /// Removes all that an author wrote, for good. A coordinator's ban holds for the whole swarm, and
+  /// Removes all that an author wrote. A coordinator's ban holds for the whole swarm, and
   /// any other agent's only for itself.
   void ban(const author_id& author, const std::string& reason = "by hand");
   [[nodiscard]] std::vector<banned_author> bans() const;
+  /// A ban of this agent alone ends. After a coordinator's, the key stays revoked, but the author's
+  /// folder may return with a new ticket, and brings its entries.
+  void lift_ban(const author_id& author);
+  /// On a coordinator: issues again the bans that agents bring from that one, now and later.
+  void adopt_bans(const author_id& former_coordinator);
 
   /// Sends pending writes, and waits until this agent and its coordinator hold the same logs.
   /// Returns false after `timeout`. `while_waiting` is called every 50 ms or sooner, and may throw.

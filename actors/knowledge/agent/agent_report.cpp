@@ -72,7 +72,8 @@ std::string bans_as_json(const std::vector<banned_author>& bans) {
   for (const auto& ban : bans) {
     all.push_back({{"id", messages::to_hex(ban.author.bytes())},
                    {"reason", ban.reason},
-                   {"shared", ban.shared}});
+                   {"shared", ban.shared},
+                   {"lifted", ban.lifted}});
   }
   return actors::as_text(all);
 }

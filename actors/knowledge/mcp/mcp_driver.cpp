@@ -69,6 +69,10 @@ mcp_json stateless_mcp_result(agent& local, const mcp_json& method, const mcp_js
   if (!requested.is_null() && requested != supported.front())
     throw rpc_error(rpc_code::unsupported_version, "unsupported protocol version",
                     {{"supported", supported}, {"requested", requested}});
+  constexpr const char* capabilities = "io.modelcontextprotocol/clientCapabilities";
+  if (!requested.is_null() && !parameters.at("_meta").value(capabilities, mcp_json()).is_object())
+    throw rpc_error(rpc_code::invalid_parameters,
+                    std::string("_meta lacks the object ") + capabilities);
   mcp_json result{{"cacheScope", "public"}, {"ttlMs", 0}};
   if (method == "server/discover") {
     result["supportedVersions"] = supported;
@@ -129,6 +133,7 @@ using mcp_handler = std::function<mcp_json(const mcp_json&)>;
 mcp_json rpc_failure(const mcp_json& id, const rpc_error& problem) {
   mcp_json cause{{"code", static_cast<int>(problem.code)}, {"message", problem.what()}};
   if (!problem.data.is_null()) cause["data"] = problem.data;
+  if (id.is_null()) return {{"jsonrpc", "2.0"}, {"error", cause}};
   return {{"jsonrpc", "2.0"}, {"id", id}, {"error", cause}};
 }
 

@@ -93,6 +93,7 @@ messages::result<replica, error> replica::open(replica_options options, wall_tim
                                  .invitation = self.options.invitation,
                                  .author = self.own.first});
   if (!wrong && self.options.store) wrong = self.load();
+  if (!wrong) wrong = self.carry_bans();
   if (wrong) return messages::failure{*wrong};
   return made;
 }
@@ -161,7 +162,8 @@ std::optional<replica::wall_time> replica::next_deadline() const {
 
 std::vector<banned_author> replica::bans() const {
   std::vector<banned_author> out;
-  for (const auto& one : state_->bans) out.push_back(one.second.summary);
+  for (const auto& one : state_->bans)
+    out.emplace_back(one.second.summary).lifted = state_->is_lifted(one.first);
   return out;
 }
 

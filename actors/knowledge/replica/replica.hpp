@@ -88,6 +88,11 @@ class replica {
   /// of another agent holds only here. Errors: invalid for this agent itself or a coordinator.
   [[nodiscard]] status ban(const author_id& author, std::string_view reason);
   [[nodiscard]] std::vector<banned_author> bans() const;
+  /// A ban of this agent alone ends. After a shared one, which only a coordinator can lift, the
+  /// author's folder may return with a new ticket.
+  [[nodiscard]] status lift_ban(const author_id& author);
+  /// On a coordinator: issues again the bans that agents bring from that one, now and later.
+  [[nodiscard]] status adopt_bans(const author_id& former_coordinator);
 
   /// Signs and stores the writes since the last call, or a snapshot if one is due.
   [[nodiscard]] status seal(wall_time now);

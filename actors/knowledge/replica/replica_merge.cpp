@@ -292,8 +292,11 @@ status replica_state::check_former_keys(const batch& arrived) {
   for (const field_entry& entry : arrived.entries.fields) {
     if (entry.node != former_keys_node || graph.find(key_of(entry), arrived.author) != nullptr)
       continue;
+    if (auto wrong = review_carried_ban(entry)) return wrong;
+    if (bans.contains(arrived.author))
+      return author_error(fault::banned, arrived.author, "is banned");
     const auto former = messages::octets_from_hex<author_id>(entry.field);
-    if (!former || !bans.contains(*former)) continue;
+    if (!former || !bans.contains(*former) || is_lifted(*former)) continue;
     const std::string reason = "it uses the folder of the banned agent " + entry.field;
     const auto proof = sign_ban({options.network, arrived.author, reason}, *options.identity);
     if (auto wrong = impose({arrived.author, reason, true}, record_kind::ban, proof, 0))

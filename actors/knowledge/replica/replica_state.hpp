@@ -106,6 +106,13 @@ struct replica_state {
   /// Signs, with the former key, an empty snapshot.
   status retire(const author_log& former);
 
+  // replica_bans.cpp
+  [[nodiscard]] bool is_lifted(const author_id& banned) const;
+  status set_lifted(const author_id& banned, bool lifted);
+  /// Writes the bans of former coordinators into the own log, for the present one.
+  status carry_bans();
+  status review_carried_ban(const field_entry& entry);
+
   // replica_memories.cpp
   [[nodiscard]] const memory_view::vote* preferred_copy(const memory_id& id) const;
   /// The time up to which the author or a coordinator has forgotten a memory, or -1.

@@ -93,6 +93,7 @@ struct banned_author {
   author_id author;
   std::string reason;   ///< Printable.
   bool shared = false;  ///< Whether other agents accept the ban too.
+  bool lifted = false;  ///< The key stays revoked, but its folder may return with a new ticket.
 };
 
 struct stored_memory {

@@ -350,6 +350,7 @@ status replica::ban(const author_id& author, std::string_view reason) {
   if (!coordinators.contains(self.own.first)) {
     return self.impose({author, messages::printable(reason), false}, record_kind::ban, proof, 0);
   }
+  if (auto wrong = self.set_lifted(author, false)) return wrong;
   merge_counts unused;
   return self.accept_ban(record_kind::ban, proof, 0, unused);
 }

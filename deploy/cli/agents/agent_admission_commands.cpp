@@ -22,6 +22,8 @@ struct agent_admission_flags {
   std::string id;
   std::string reason = "by hand";
   bool json = false;
+  bool lifts = false;
+  bool adopts = false;
 };
 
 web_json ask_coordinator(const job_server& coordinator, http_request request) {
@@ -59,7 +61,8 @@ void list_agents(const agent_admission_flags& flags) {
               << " memories " << printable(one.value("name", "")) << '\n';
   }
   for (const auto& one : all.at("bans"))
-    std::cout << printable(one.value("id", "") + " banned: " + one.value("reason", "")) << '\n';
+    std::cout << printable(one.value("id", "") + " banned: " + one.value("reason", ""))
+              << (one.value("lifted", false) ? " (lifted)\n" : "\n");
 }
 
 void forget_memory(const agent_admission_flags& flags) {
@@ -68,6 +71,17 @@ void forget_memory(const agent_admission_flags& flags) {
 }
 
 void ban_agent(const agent_admission_flags& flags) {
+  if (flags.lifts) {
+    ask_coordinator(flags.coordinator, {"DELETE", "/api/v1/agents/bans/" + flags.id});
+    std::cout << "the ban is lifted: start the agent in its folder with a new ticket from "
+                 "`starling agent invite`\n";
+    return;
+  }
+  if (flags.adopts) {
+    ask_coordinator(flags.coordinator, {"PUT", "/api/v1/agents/former-coordinators/" + flags.id});
+    std::cout << "the bans by " << flags.id << " hold here as soon as an agent brings them\n";
+    return;
+  }
   ask_coordinator(
       flags.coordinator,
       {"PUT", "/api/v1/agents/bans/" + flags.id, {}, as_text({{"reason", flags.reason}})});
@@ -134,7 +148,12 @@ void add_agent_admission_commands(CLI::App& agent) {
       ->required()
       ->check(a_peer_id())
       ->type_name("");
-  auto* ban = add("ban", "Ban an agent permanently and remove all that it wrote", ban_agent);
+  auto* ban = add("ban", "Ban an agent and remove all that it wrote, or lift a ban", ban_agent);
+  auto* lift =
+      ban->add_flag("--lift", flags->lifts, "Let the agent's folder return, with a new ticket");
+  ban->add_flag("--adopt", flags->adopts,
+                "AGENT is a lost coordinator: keep its bans, which the agents bring")
+      ->excludes(lift);
   ban->add_option("AGENT", flags->id, "The agent's id, from `starling agent list`")
       ->required()
       ->check(a_peer_id())

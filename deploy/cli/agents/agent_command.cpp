@@ -230,7 +230,7 @@ void add_agent(CLI::App& program, const std::vector<std::string>& tasks) {
       ->type_name("WORD");
   command
       .add_option("--folder", flags->folder,
-                  "Directory that keeps what the agent knows. Default: nothing is kept")
+                  "Folder that keeps what the agent knows. Default: nothing is kept")
       ->type_name("DIR");
   command.add_flag("--mcp", flags->mcp,
                    "Offer memories and patterns over the Model Context Protocol on stdin and "

@@ -47,7 +47,7 @@ void add_coordinator(CLI::App& program) {
       ->type_name("HOST:PORT");
   command
       .add_option("--state", flags->state,
-                  "Directory for the coordinator's key, the agents' logs and the job queue")
+                  "Folder for the coordinator's key, the agents' logs and the job queue")
       ->capture_default_str()
       ->type_name("DIR");
   add_count(command, "--max-agents", flags->agent.options.agents_max,

@@ -277,6 +277,13 @@ object agent_merge(const object& arguments) {
                   counts.first_rejection ? counts.first_rejection->message : "");
 }
 
+template <void (agent::*Change)(const author_id&)>
+object agent_change_bans(const object& arguments) {
+  const auto id = id_from_python<author_id>(arguments[1]);
+  with_agent(arguments, [&](agent& local) { (local.*Change)(id); });
+  return {};
+}
+
 object agent_ban(const object& arguments) {
   const auto author = id_from_python<author_id>(arguments[1]);
   const auto reason = arguments[2].as_text();
@@ -329,27 +336,30 @@ object agent_sea(const object& arguments) {
 }  // namespace
 
 PyMethodDef* agent_functions() {
-  static PyMethodDef functions[] = {function_entry<agent_open>("agent_open"),
-                                    function_entry<agent_learn>("agent_learn"),
-                                    function_entry<agent_best>("agent_best"),
-                                    function_entry<agent_remember>("agent_remember"),
-                                    function_entry<agent_recall>("agent_recall"),
-                                    function_entry<agent_forget>("agent_forget"),
-                                    function_entry<agent_memories>("agent_memories"),
-                                    function_entry<agent_put>("agent_put"),
-                                    function_entry<agent_get>("agent_get"),
-                                    function_entry<agent_watch>("agent_watch"),
-                                    function_entry<agent_unwatch>("agent_unwatch"),
-                                    function_entry<agent_report>("agent_report"),
-                                    function_entry<agent_export>("agent_export"),
-                                    function_entry<agent_merge>("agent_merge"),
-                                    function_entry<agent_ban>("agent_ban"),
-                                    function_entry<agent_sync>("agent_sync"),
-                                    function_entry<agent_invite>("agent_invite"),
-                                    function_entry<agent_listen>("agent_listen"),
-                                    function_entry<agent_close>("agent_close"),
-                                    function_entry<agent_sea>("agent_sea"),
-                                    {}};
+  static PyMethodDef functions[] = {
+      function_entry<agent_open>("agent_open"),
+      function_entry<agent_learn>("agent_learn"),
+      function_entry<agent_best>("agent_best"),
+      function_entry<agent_remember>("agent_remember"),
+      function_entry<agent_recall>("agent_recall"),
+      function_entry<agent_forget>("agent_forget"),
+      function_entry<agent_memories>("agent_memories"),
+      function_entry<agent_put>("agent_put"),
+      function_entry<agent_get>("agent_get"),
+      function_entry<agent_watch>("agent_watch"),
+      function_entry<agent_unwatch>("agent_unwatch"),
+      function_entry<agent_report>("agent_report"),
+      function_entry<agent_export>("agent_export"),
+      function_entry<agent_merge>("agent_merge"),
+      function_entry<agent_ban>("agent_ban"),
+      function_entry<agent_change_bans<&agent::lift_ban>>("agent_lift_ban"),
+      function_entry<agent_change_bans<&agent::adopt_bans>>("agent_adopt_bans"),
+      function_entry<agent_sync>("agent_sync"),
+      function_entry<agent_invite>("agent_invite"),
+      function_entry<agent_listen>("agent_listen"),
+      function_entry<agent_close>("agent_close"),
+      function_entry<agent_sea>("agent_sea"),
+      {}};
   return functions;
 }
 

@@ -262,12 +262,20 @@ class Agent:
         return MergeCounts(*_native.agent_merge(self._handle, _as_bytes(state, "the state")))
 
     def ban(self, author: str, reason: str = "by hand") -> None:
-        """Removes all that an author wrote, for good. Only a coordinator's ban spreads."""
+        """Removes all that an author wrote. Only a coordinator's ban spreads."""
         _native.agent_ban(self._handle, _text(author, "author"), _text(reason, "reason"))
+
+    def lift_ban(self, author: str) -> None:
+        """Ends a ban. After a coordinator's, the author's folder returns with a new ticket."""
+        _native.agent_lift_ban(self._handle, _text(author, "author"))
+
+    def adopt_bans(self, coordinator: str) -> None:
+        """Makes this coordinator keep the bans that agents bring from the lost one with this id."""
+        _native.agent_adopt_bans(self._handle, _text(coordinator, "coordinator"))
 
     def bans(self) -> list[Ban]:
         """Returns the banned authors."""
-        return [Ban(**one) for one in self._report("bans")]
+        return [Ban(**one) for one in self._report("bans") if not one.pop("lifted")]
 
     def sync(self, timeout: float = 30) -> bool:
         """Waits until this agent and its coordinator hold the same logs; False after `timeout`.

@@ -27,6 +27,18 @@ http_response delete_memory(knowledge::agent& local, const web_json& /*body*/,
   return json_answer({{"id", id}});
 }
 
+http_response delete_agent_ban(knowledge::agent& local, const web_json& /*body*/,
+                               const std::string& id) {
+  local.lift_ban(id_in_request<knowledge::author_id>(id));
+  return json_answer({{"id", id}});
+}
+
+http_response put_former_coordinator(knowledge::agent& local, const web_json& /*body*/,
+                                     const std::string& id) {
+  local.adopt_bans(id_in_request<knowledge::author_id>(id));
+  return json_answer({{"id", id}});
+}
+
 http_response post_agent_ticket(knowledge::agent& local, const web_json& body,
                                 const std::string& /*rest*/) {
   expect_keys(body, {"role", "seconds", "renew"});
@@ -77,6 +89,8 @@ std::vector<http_route> coordinator_routes(knowledge::agent& local) {
   add("POST", "/api/v1/agents/tickets", post_agent_ticket);
   add("DELETE", "/api/v1/agents/memories/*", delete_memory);
   add("PUT", "/api/v1/agents/bans/*", put_agent_ban);
+  add("DELETE", "/api/v1/agents/bans/*", delete_agent_ban);
+  add("PUT", "/api/v1/agents/former-coordinators/*", put_former_coordinator);
   std::ranges::move(browser_agent_routes(), std::back_inserter(all));
   return all;
 }

@@ -613,6 +613,26 @@ paths:
           description: It has succeeded.
           content: {application/json: {schema: {type: object, properties: {id: {type: string}, reason: {type: string}}}}}
         default: {$ref: "#/components/responses/Refusal"}
+    delete:
+      operationId: liftAgentBan
+      summary: Let a banned agent's folder return with a new ticket.
+      tags: [coordinator]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {id: {type: string}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/agents/former-coordinators/{peer}:
+    parameters: [{name: peer, in: path, required: true, schema: {type: string}}]
+    put:
+      operationId: adoptBans
+      summary: Keep the bans that agents bring from a lost coordinator.
+      tags: [coordinator]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {id: {type: string}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
   /api/v1/agents/memories/{memory}:
     parameters: [{name: memory, in: path, required: true, schema: {type: string}}]
     delete:

@@ -80,6 +80,68 @@ TEST_CASE("agents agree over WebSocket and over shared memory, until one is bann
   }
 }
 
+TEST_CASE("after a lifted ban, a folder returns with what it knew") {
+  for (const bool lifts : {false, true}) {
+    const support::scratch_folder folder;
+    auto hub = agent::coordinator();
+    const auto url = hub.listen("127.0.0.1:0");
+    const auto join = [&] {
+      knowledge::agent_options options{.ticket = hub.invite()};
+      options.folder = folder.path();
+      return agent::join(url, options);
+    };
+    auto me = join();
+    me.learn("s", "a", 1);
+    REQUIRE(me.sync());
+    hub.ban(me.id());
+    CHECK(fault_of_agent_call([&] { me.sync(); }) == fault::not_authorised);
+    if (lifts) hub.lift_ban(me.id());
+    me.close();
+    me = join();
+    if (!lifts) CHECK(fault_of_agent_call([&] { me.sync(); }) == fault::not_authorised);
+    if (lifts) CHECK(me.sync());
+    CHECK(hub.best("s").has_value() == lifts);
+  }
+}
+
+TEST_CASE("agents bring bans to a new coordinator, which keeps them once it is told to") {
+  const support::scratch_folder folder;
+  auto lost = agent::coordinator();
+  const auto banned = agent().id();
+  lost.ban(banned, "spam");
+  knowledge::agent_options options{.ticket = lost.invite()};
+  options.folder = folder.path();
+  auto me = agent::join(lost.listen("127.0.0.1:0"), options);
+  REQUIRE(me.sync());
+  CHECK(fault_of_agent_call([&] { me.lift_ban(banned); }) == fault::not_authorised);
+  for (const bool is_told_first : {false, true}) {
+    auto hub = agent::coordinator();
+    if (is_told_first) hub.adopt_bans(lost.id());
+    options.ticket = hub.renew(me.id());
+    me.close();
+    me = agent::join(hub.listen("127.0.0.1:0"), options);
+    REQUIRE(me.sync());
+    CHECK(hub.bans().empty() != is_told_first);
+    hub.adopt_bans(lost.id());
+    REQUIRE(hub.bans().size() == 1);
+    CHECK(hub.bans()[0].author == banned);
+    CHECK(hub.bans()[0].reason == "spam");
+    REQUIRE(me.sync());
+    lost = std::move(hub);
+  }
+}
+
+TEST_CASE("an agent lifts its own ban") {
+  agent me;
+  agent other;
+  other.learn("s", "a", 1);
+  me.ban(other.id());
+  me.lift_ban(other.id());
+  me.merge(other.export_state());
+  CHECK(me.best("s"));
+  CHECK(fault_of_agent_call([&] { me.lift_ban(other.id()); }) == fault::invalid);
+}
+
 TEST_CASE("an observation adds to the history of a ticket, however the agent restarts") {
   auto hub = agent::coordinator();
   const auto url = hub.listen("127.0.0.1:0");
@@ -211,6 +273,12 @@ TEST_CASE("the MCP server tells faults of the protocol from those of a tool") {
            reward + "}}}";
   };
   CHECK(answer_has("{", "-32700"));
+  CHECK_FALSE(answer_has("{", R"("id")"));
+  CHECK(answer_has(R"({"jsonrpc":"2.0","id":1,"method":"tools/list"})",
+                   R"("destructiveHint":false)"));
+  CHECK(answer_has(R"({"jsonrpc":"2.0","id":1,"method":"tools/list","params":{"_meta":)"
+                   R"({"io.modelcontextprotocol/protocolVersion":"2026-07-28"}}})",
+                   "-32602"));
   CHECK(answer_has(R"([{"jsonrpc":"2.0","id":1,"method":"ping"},7])", R"("result":{}},{)"));
   CHECK(answer_has(R"({"jsonrpc":"2.0","id":1,"method":"tools/list","params":{"_meta":)"
                    R"({"io.modelcontextprotocol/protocolVersion":"1999"}}})",
