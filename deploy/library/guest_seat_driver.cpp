@@ -22,12 +22,27 @@ guest_seat::guest_seat(const std::string& ticket) {
   said_.invitation = actors::capabilities_of(read->permission);
   const auto why = write_key_files(said_.key, read->seeds, false);
   if (!why.empty()) throw std::runtime_error(why);
+  if (read->certificate.empty()) return;
+  const auto store = [this](const char* name, const std::string& pem) {
+    auto path = (home_.path() / name).string();
+    if (!(std::ofstream(path) << pem << std::flush))
+      throw std::runtime_error(path + " cannot be written");
+    return path;
+  };
+  said_.certificate = store("certificate.pem", read->certificate);
+  said_.tls_key = store("tls.key.pem", read->tls_key);
+  said_.authority = store("authority.pem", read->authority);
 }
 
 host_flags guest_seat::host(host_flags with) const {
   with.name = said_.name;
   with.key = said_.key;
   with.invitation = said_.invitation;
+  if (with.certificate.empty() && !said_.certificate.empty()) {
+    with.certificate = said_.certificate;
+    with.tls_key = said_.tls_key;
+    with.authority = said_.authority;
+  }
   return with;
 }
 

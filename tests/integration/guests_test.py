@@ -59,7 +59,7 @@ class Guests(unittest.TestCase):
         with open(self.folder / "swarm.yaml", "a", encoding="utf-8") as file:
             file.write(SEATS)
         self.metrics = hosts.free_ports(1)[0]
-        self.fleet.flags["b"] = ["--metrics", f"127.0.0.1:{self.metrics}"]
+        self.fleet.flags.setdefault("b", []).extend(["--metrics", f"127.0.0.1:{self.metrics}"])
         self.fleet.start()
         for name in self.fleet.names:
             self.assertTrue(self.fleet.wait_for_round(name, 3), self.fleet.log(name)[-1500:])
@@ -109,6 +109,17 @@ class Guests(unittest.TestCase):
             result = self.fleet.result(name)
             self.assertEqual([r["round"] for r in result["per_round"]], list(range(1, 401)))
             self.assertNotIn("needed to continue", self.fleet.log(name))
+
+    def test_a_ticket_has_a_certificate_for_the_default_transport(self):
+        self.make([f"127.0.0.1:{port}" for port in hosts.free_ports(3)])
+        authority = hosts.Authority(self.folder, "authority")
+        for name in "abc":
+            self.fleet.flags[name] = authority.vouch(name)
+        self.begin(400)
+        self.assertIn("authority.pem", self.invite("a", "--authority", "nowhere").stderr)
+        self.join(self.invite("a", "--authority", ".").stdout.strip(), "guest1")
+        self.assertEqual(set(self.fleet.wait("a", "b", "c", "guest1").values()), {0},
+                         self.fleet.log("guest1")[-1500:])
 
     def test_guests_hear_each_other_by_way_of_members(self):
         self.begin(1_000_000)

@@ -13,9 +13,11 @@
 #include "actors/network/host/bans/ban_text.hpp"
 #include "actors/network/host/bans/guest_log_driver.hpp"
 #include "actors/network/host/guests/seat.hpp"
+#include "actors/network/host/wire/address.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/fleet/provision/certificate_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/library/state/ticket.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -30,6 +32,7 @@ struct invite_arguments {
   std::string key;
   std::string seat;
   std::size_t hours = 24;
+  std::string authority;
 };
 
 std::int64_t seconds_now() {
@@ -71,6 +74,45 @@ bool may_invite(const host_options& seat, const std::string& name) {
   return std::ranges::find(all, name) != all.end();
 }
 
+/// Adds a certificate that expires with the ticket, if the hosts use TLS. Returns what is wrong, or
+/// nothing.
+std::string certify_guest(const invite_arguments& a, const std::vector<host_options>& hosts,
+                          ticket& out) {
+  namespace fs = std::filesystem;
+  fs::path folder = a.authority;
+  if (folder.empty()) {
+    const auto own = fs::weakly_canonical(fs::absolute(a.key)).parent_path();
+    folder = own.parent_path();  // as `starling provision` lays it out
+    if (!fs::exists(own / "certificate.pem") || !fs::exists(folder / "authority.key.pem")) {
+      const bool needs_one = std::ranges::any_of(hosts, [](const auto& host) {
+        const auto at = actors::parse_address(host.address);
+        return at && actors::needs_tls(*at);
+      });
+      if (needs_one)
+        std::cerr
+            << "warning: these hosts require TLS, and this ticket has no certificate for `starling "
+               "join`; name the folder that `starling provision` made with --authority\n";
+      return {};
+    }
+  }
+  const auto certificate = read_whole(folder / "authority.pem");
+  const auto key = read_whole(folder / "authority.key.pem");
+  if (!certificate || !key) return certificate ? key.error() : certificate.error();
+  const auto at = [](std::int64_t time) {
+    return std::chrono::sys_seconds(std::chrono::seconds(time));
+  };
+  out.authority = *certificate;
+  out.tls_key = fresh_tls_key();
+  const auto made = host_certificate(out.tls_key,
+                                     {.name = "a guest",
+                                      .from = at(seconds_now()) - std::chrono::hours(1),
+                                      .until = at(out.permission.until)},
+                                     {*certificate, *key});
+  if (!made) return made.error();
+  out.certificate = *made;
+  return {};
+}
+
 int invite(const invite_arguments& a) {
   const auto text = read_whole(a.file);
   if (!text) return refuse(text.error(), exit_usage);
@@ -96,10 +138,11 @@ int invite(const invite_arguments& a) {
     const bool any =
         std::ranges::any_of(hosts, [&](const auto& host) { return may_invite(host, me->name); });
     const std::string why =
-        !any             ? "it has no host whose peer is \"invited by " + me->name + "\""
-        : a.seat.empty() ? "each seat that " + me->name +
-                               " gives away has a ticket (accepted: --seat NAME, for another)"
-                         : "there is no seat '" + a.seat + "' that " + me->name + " gives away";
+        !any ? "it has no host whose peer is \"invited by " + me->name + "\""
+        : a.seat.empty()
+            ? "each guest slot that " + me->name +
+                  " gives away has a ticket (accepted: --seat NAME, for another)"
+            : "there is no guest slot '" + a.seat + "' that " + me->name + " gives away";
     return refuse(a.file + ": " + why, exit_usage);
   }
   const auto until = now + static_cast<std::int64_t>(a.hours) * 3600;
@@ -109,13 +152,15 @@ int invite(const invite_arguments& a) {
   out.seeds = fresh_seeds();
   const messages::identity guest(out.seeds.signing, out.seeds.agreement);
   out.permission = actors::invite(self, {file->options.name, seat->name, guest.id()}, until);
+  if (const auto why = certify_guest(a, hosts, out); !why.empty())
+    return refuse("--authority: " + why, exit_usage);
   if (const auto why = given.give(seat->name, until); !why.empty()) return refuse(why, exit_failed);
   // Where that cannot be written, the id that is printed below still serves for a ban.
   const auto& bans = file->options.hosts.bans;
   actors::guest_log(bans.empty() ? actors::default_ban_file(a.file) : bans)
       .add(actors::guest_log::event::invited, seat->name, guest.id());
   std::cout << to_word(out) << '\n';
-  std::cerr << "for one guest, who takes the seat " << seat->name << " within " << a.hours
+  std::cerr << "for one guest, who takes the slot " << seat->name << " within " << a.hours
             << " hours: starling join TICKET --data FILE\n"
             << "its peer id, for starling ban: " << messages::to_hex(guest.id().bytes()) << '\n';
   return exit_success;
@@ -141,6 +186,11 @@ void add_invite(CLI::App& program, int& status) {
       ->check(whole_number(1, 87'600))
       ->capture_default_str()
       ->type_name("N");
+  command
+      ->add_option("--authority", a->authority,
+                   "Folder with `authority.pem` and `authority.key.pem`, which sign the guest's "
+                   "TLS certificate. Default: that of `starling provision`, if `--key` is in it")
+      ->type_name("DIR");
   command->footer(
       "The ticket is printed as a single string. Keep it secret: it contains a private key, so "
       "anyone who has it can join as the guest.");

@@ -52,7 +52,7 @@ bool take_secret(const octets& from, std::span<std::byte> into) {
 std::string to_word(const ticket& t) {
   msgpack::sbuffer bytes;
   msgpack::packer to(bytes);
-  to.pack_map(7);
+  to.pack_map(t.certificate.empty() ? 7 : 10);
   const auto add = [&to](const char* key, const auto& what) {
     to.pack(key);
     to.pack(what);
@@ -64,6 +64,11 @@ std::string to_word(const ticket& t) {
   add("by", copied(t.permission.by.bytes()));
   add("until", t.permission.until);
   add("signature", copied(t.permission.signature.bytes()));
+  if (!t.certificate.empty()) {
+    add("certificate", t.certificate);
+    add("tls_key", t.tls_key);
+    add("authority", t.authority);
+  }
   uLongf size = compressBound(bytes.size());
   octets packed(size);
   compress2(packed.data(), &size, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size(),
@@ -86,7 +91,7 @@ messages::result<ticket, std::string> ticket_from_word(std::string_view word) {
                         nullptr, alphabet) != 0) {
     return broken;
   }
-  constexpr std::size_t more = 4096;  // all but the file
+  constexpr std::size_t more = 65'536;  // all but the file
   octets bytes(ticket_file_max + more);
   uLongf size = bytes.size();
   if (uncompress(bytes.data(), &size, packed.data(), length) != Z_OK) return broken;
@@ -106,6 +111,11 @@ messages::result<ticket, std::string> ticket_from_word(std::string_view word) {
                       take(raw("by"), out.permission.by) &&
                       take(raw("signature"), out.permission.signature);
     if (!fits) return broken;
+    if (map.contains("certificate")) {
+      out.certificate = map.at("certificate").as<std::string>();
+      out.tls_key = map.at("tls_key").as<std::string>();
+      out.authority = map.at("authority").as<std::string>();
+    }
   } catch (const std::exception&) {  // of msgpack-c, or a key that is missing
     return broken;
   }

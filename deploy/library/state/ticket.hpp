@@ -15,6 +15,8 @@ struct ticket {
   std::string seat;
   messages::identity_seeds seeds;  ///< Of the guest.
   actors::invitation permission;
+  /// For mutual TLS, in PEM: the guest's certificate, its key, and the authority's. Or all empty.
+  std::string certificate{}, tls_key{}, authority{};
 };
 
 /// One word: "starling1" and base64 of a map in msgpack, deflated.
