@@ -38,6 +38,7 @@ if(TARGET actors_tests)  # members on a virtual clock, which the benchmark measu
     ${PROJECT_SOURCE_DIR}/deploy/experiments/bench/membership/simulated_swarm.cpp)
 endif()
 if(STARLING_SHELLS)
+  include(core.cmake)
   add_subdirectory(conformance/channels)
   add_subdirectory(conformance/hosts)
 endif()

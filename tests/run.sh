@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs what is missing, builds, and runs the default test suite; the closing count is CTest's.
-# Usage: tests/run.sh [--full | [--group NAME]… | [--module NAME]…] [BUILD]…
+# Usage: tests/run.sh [--core | --full | [--group NAME]… | [--module NAME]…] [BUILD]…
+#   --core     the unit tests of the core, which `deploy/quickstart.sh --core` has built
 #   --full     the default suite and every group, on the optimised build
 #   --group    that group instead of the default suite; CONTRIBUTING.md lists them
 #   --module   builds and runs only the unit tests of a folder, such as actors/core/node or node
@@ -29,12 +30,13 @@ module_folders() {
     grep -x -- "$(dirname "$name" | sed 's/^\.$/[a-z]*/')/[a-z]*/${name##*/}" <<<"$folders"
 }
 
-presets=() chosen=() modules=() targets=() full=''
+presets=() chosen=() modules=() targets=() full='' core=''
 packages=("${packages_build[@]}" "${packages_python[@]}" "${packages_test[@]}")
 options=(-DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON)
 while [ $# -gt 0 ]; do
   case $1 in
     --full) full=yes ;;
+    --core) core=yes ;;
     --group)
       if [ -z "${2:-}" ] || [ -z "${group_minutes[$2]:-}" ]; then
         say "--group needs one of these names: ${groups[*]}" && exit 2
@@ -68,6 +70,9 @@ while [ $# -gt 0 ]; do
 done
 if [[ ${#modules[@]} -gt 0 && -n $full${chosen[*]} ]]; then
   say '--module cannot be combined with --group or --full' && exit 2
+fi
+if [[ -n $core && -n $full${chosen[*]}${modules[*]} ]]; then
+  say '--core cannot be combined with --module, --group or --full' && exit 2
 fi
 [ -z "${STARLING_TEST_DATA:-}" ] || STARLING_TEST_DATA=$(realpath "$STARLING_TEST_DATA")
 
@@ -123,6 +128,11 @@ for preset in "${presets[@]}"; do
     build tidy
   elif [ "$preset" = fuzz ]; then
     fuzz
+  elif [ -n "$core" ]; then
+    configure "$preset" "${options[@]}"
+    build "$preset" core_tests
+    OPENBLAS_NUM_THREADS=1 OPENBLAS_CORETYPE=HASWELL env -C "build/$preset/tests" ./core_tests \
+      --test-suite-exclude="$(IFS=, && echo "${groups[*]}")"
   else
     configure "$preset" "${options[@]}"
     [ "$preset" != release ] || configure_optimised
