@@ -31,6 +31,8 @@ struct round_context {
   const kernels::workers* threads = nullptr;   ///< Null: the caller's thread alone.
   account* counted = nullptr;                  ///< Is filled in; null: nobody asks.
   bool changes_marked = false;                 ///< See messages/types/change_mark.hpp.
+  /// Centered clipping derives its default radius, and rules that rank values read change marks.
+  bool revised = false;
 };
 
 /// The proposals of one round as a rule sees them: m rows of d parameters.
@@ -52,6 +54,7 @@ class gathering {
   /// f, less what was set aside for not being finite.
   [[nodiscard]] std::size_t byzantine() const { return byzantine_; }
   [[nodiscard]] bool changes_marked() const { return context_->changes_marked; }
+  [[nodiscard]] bool revised() const { return context_->revised; }
   [[nodiscard]] std::uint64_t seed() const { return context_->seed; }
   /// At how many coordinates to look who counts; 0 where nobody asks.
   [[nodiscard]] std::size_t sampled() const { return asked_ != nullptr ? asked_->sampled : 0; }

@@ -49,6 +49,8 @@ struct centered_clipping {
   double radius = 10;          ///< tau: how far one proposal pulls at most.
   std::size_t iterations = 1;  ///< L.
   std::size_t byzantine_max = 0;
+  /// tau is the median distance, if that is smaller. None: in a swarm with the default `radius`.
+  std::optional<bool> derive_radius{};
 };
 struct mda {
   std::size_t byzantine_max = 0;
@@ -162,6 +164,9 @@ struct rule_change {
   std::vector<enum before> before{};
 };
 
+/// What `rule::automatic` defends against; no rule is best against both.
+enum class threat : unsigned char { untargeted, backdoor };
+
 /// What a swarm does with the proposals of a round.
 struct aggregation_options {
   std::vector<enum before> before{};  ///< In this order.
@@ -181,6 +186,7 @@ struct aggregation_options {
   enum detector detect = detector::none;
   reputation_options reputation{};
   loss_options by_loss{};
+  enum threat threat = threat::untargeted;
 
   /// Whether members keep books on their peers.
   [[nodiscard]] bool keeps_reputations() const {

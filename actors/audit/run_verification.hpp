@@ -29,6 +29,7 @@ struct run_trust {
   std::vector<std::filesystem::path> witness_directories{};
   run_key key{};  ///< With it, the files of an encrypted run must also decrypt.
   std::optional<messages::wall_time> now{};  ///< For a run's retention; none: the system's clock.
+  bool skip_page = false;  ///< Only the inputs of report.html are checked, not the page.
 };
 
 enum class run_status : unsigned char {

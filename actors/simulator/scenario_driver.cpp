@@ -164,6 +164,7 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
     auto run = prepare(drawn.options, std::move(own)).run;
     run.home = std::make_shared<const residence>(drawn.options.hosts.list, host, run.graph->nodes(),
                                                  run.graph->aggregators());
+    if (run.options.hosts.through_root) run.home = run.home->through_root(run.options.hosts.list);
     const auto keys =
         std::make_shared<const messages::identity>(simulated_identity(drawn.options.seed, host));
     const auto nonce = run_id_of("", std::to_string(++starts));

@@ -62,6 +62,7 @@ inline const std::vector<swarm_feature> swarm_features{
     {"trimmed", "aggregation.rule=trimmed_mean; aggregation.byzantine_ratio=0.34"},
     {"krum", "aggregation.rule=krum; aggregation.byzantine=1"},
     {"centered", "aggregation.rule=centered_clipping; aggregation.radius=0.002"},
+    {"derived_radius", "aggregation.rule=centered_clipping; aggregation.derive_radius=true"},
     {"foolsgold", "aggregation.rule=foolsgold"},
     {"fltrust", "aggregation.rule=fltrust; aggregation.trusted=3"},
     {"clipping", "aggregation.before=[clipping]; aggregation.norm_max=0.002"},
@@ -109,6 +110,7 @@ inline const std::vector<swarm_feature> swarm_features{
     // Exchange and faults.
     {"fragments", "exchange.fragments=2"},
     {"overlap", "exchange.overlap=true"},
+    {"flush", "exchange.flush=true", "exchange.overlap=true"},
     {"compression", "exchange.compression=top_k:0.3+int8"},
     {"compression_down", "exchange.compression_down=top_k:0.5+int8"},
     {"shards", "exchange.shards=on", "", feature_effect::report},

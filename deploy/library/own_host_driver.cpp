@@ -70,6 +70,7 @@ messages::registration introduction(const messages::identity& self, const host_o
   terms.joined =
       std::chrono::time_point_cast<std::chrono::microseconds>(std::chrono::system_clock::now());
   terms.swarm = run.options.name;
+  terms.salts = false;  // each connection has a key of its own
   return messages::make_registration(self, std::move(terms));
 }
 
@@ -206,12 +207,23 @@ actors::news_callback news_of_hosts(const news_listener& on_news) {
   };
 }
 
+/// Returns what is wrong with the gateways, or nothing.
+std::string connect_leaves(actors::plan& run) try {
+  auto why = actors::refuse_leaves(run.options, *run.home, *run.graph);
+  if (run.options.hosts.through_root) run.home = run.home->through_root(run.options.hosts.list);
+  return why;
+} catch (const std::invalid_argument& error) {
+  return error.what();
+}
+
 void bind_settings(const host_flags& flags, const actors::plan& run, actors::host_settings& into) {
   if (!flags.on_mismatch) return;
   into.on_mismatch = [tell = flags.on_mismatch](auto host, auto keys, run_cause) {
     tell(host, keys);
   };
   auto& binding = into.binding.emplace(binding_settings(run.options));
+  if (run.reinforcement)
+    binding["the environment"] = run.environment_description + run.environment_keys;
   if (!flags.invitation.empty()) return;  // a guest takes the model as it finds it
   if (!flags.start_fingerprint.empty())
     binding["the model of --start-from"] = flags.start_fingerprint;
@@ -276,9 +288,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
     constexpr std::array by_file = {"--certificate", "--tls-key", "--ca"};
     return flag_error(by_file[static_cast<std::size_t>(wrong->which)], std::move(wrong->why));
   }
-  if (auto why = actors::refuse_leaves(run.options, *run.home, *run.graph); !why.empty()) {
-    return file_key("hosts.list", std::move(why));
-  }
+  if (auto why = connect_leaves(run); !why.empty()) return file_key("hosts.list", std::move(why));
   run.between_hosts = counters_by_host(run);
   if (settings->tls()) note_expiry(settings->certificate, *run.between_hosts, on_news);
   if (!hosts.list.front().membership.empty()) {
@@ -294,7 +304,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
 }
 
 void agreed_host::move_into(actors::plan& run) const {
-  run.home = home;
+  run.home = run.options.hosts.through_root ? home->through_root(run.options.hosts.list) : home;
   run.between_hosts = between_hosts;
 }
 

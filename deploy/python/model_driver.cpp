@@ -123,6 +123,7 @@ object verify_directory(const object& arguments) {
     trust.witness_directories.emplace_back(one.as_text());
   }
   trust.key = read_run_key(arguments[4].as_text(), arguments[5].as_text());
+  trust.skip_page = arguments[6].as_bool();
   const auto json = [&] {
     const gil_release unlocked;
     return deploy::to_json(verify_run(directory, trust));

@@ -70,6 +70,11 @@ void accept_redrawn_page(const std::filesystem::path& directory, run_verificatio
   std::erase_if(found.problems, is_about_page);
 }
 
+void skip_report_page(const std::filesystem::path& /*directory*/, run_verification& found) {
+  if (std::erase_if(found.problems, is_about_page) > 0)
+    found.notes.emplace_back("report.html is not the signed page, and was not checked");
+}
+
 std::string verdict_text(const run_verification& found) {
   const auto records = std::to_string(found.records);
   switch (found.status) {
@@ -215,7 +220,12 @@ std::string to_json(const run_verification& found) {
 
 starling::run_verification starling::verify_run(const std::filesystem::path& directory,
                                                 const run_trust& trust) {
-  auto found = actors::verify_directory(directory, trust, deploy::accept_redrawn_page);
+  auto found = actors::verify_directory(
+      directory, trust, trust.skip_page ? deploy::skip_report_page : deploy::accept_redrawn_page);
+  if (!found.problems.empty() && std::ranges::all_of(found.problems, deploy::is_about_page))
+    found.notes.emplace_back(
+        "only the page differs, as it does if another release has redrawn it. --skip-page verifies "
+        "its inputs alone, and `starling report` draws it from them again");
   actors::check_encryption(directory, trust.key.get(), found);
   deploy::check_result_record(directory, trust, found);
   return found;

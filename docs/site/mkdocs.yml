@@ -297,5 +297,6 @@ nav:
           - docs/decisions/0050-scripts-keep-their-loop.md
           - docs/decisions/0051-only-the-code-is-isolated.md
           - docs/decisions/0052-a-model-is-split-into-fixed-pipelines.md
+          - docs/decisions/0053-defaults-that-were-unsafe.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

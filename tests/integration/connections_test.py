@@ -114,7 +114,7 @@ class Connections(unittest.TestCase):
     def test_the_default_deadline_waits_for_a_slow_site_and_names_it(self):
         fleet = self.make()
         self.finishes("faults.work=14s")
-        self.assertRegex(fleet.log("a"), "host b: is still working.*rounds.deadline")
+        self.assertRegex(fleet.log("a"), "host b: is still working.*rounds.work_max")
 
     def test_a_leaf_needs_only_the_host_above_it(self):
         fleet = self.make(3)

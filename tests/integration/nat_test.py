@@ -253,6 +253,11 @@ class Hidden(unittest.TestCase):
         self.all_succeed()  # the dead would have no part in the model
         self.assertEqual(self.said()["members"], 3)
 
+    def test_members_with_a_relayed_path_stay_alive(self):
+        self.begin(random_ports=True, members=["10.0.1.2:7900", "0.0.0.0:0", "10.0.3.2:7900"])
+        self.all_succeed()
+        self.assertIn("host a: relayed\n", self.fleet.log("b"))
+
     def test_what_translators_hide_from_each_other_is_relayed(self):
         self.begin(random_ports=True)
         self.all_succeed()

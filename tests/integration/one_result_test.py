@@ -64,6 +64,35 @@ class OneResult(unittest.TestCase):
             self.assertLessEqual(set(names), set(found["result_signers"]))
         return record
 
+    def test_leaves_connect_only_to_the_root(self):
+        self.fleet.start(more=flags("hosts.through_root=true"))
+        self.common_record("abcdef")
+        self.assertLessEqual(self.fleet.result("c")["between_hosts"]["connections"], 2)
+
+    def test_a_single_node_on_one_thread_stops_early(self):
+        (self.folder / "one.yaml").write_text(
+            "{swarm: {nodes: 1}, topology: {kind: mesh}, data: {samples: 200},"
+            " rounds: {max: 100000, until_loss_below: 100}, evaluation: {every: 2}}")
+        result = json.loads(self.call("run", "one.yaml", "--threads=1", "--quiet", "--json=-"))
+        self.assertLess(result["samples"], 5000)
+
+    def test_the_inputs_of_a_changed_page_can_be_verified(self):
+        self.call("run", "swarm.yaml", "--report=out")
+        (self.folder / "out/report.html").write_text("as another release draws it")
+        self.assertIn("--skip-page", self.call("verify", "out", status=1))
+        self.assertIn("was not checked", self.call("verify", "out", "--skip-page"))
+        (self.folder / "out/rounds.csv").write_text("round")
+        self.call("verify", "out", "--skip-page", status=1)
+
+    def test_a_starting_policy_competes_under_patience(self):
+        (self.folder / "grid.yaml").write_text(
+            "{swarm: {nodes: 2}, environment: {kind: grid}, strategy: {kind: q_learning},"
+            " topology: {kind: star}, rounds: {max: 3}}")
+        self.call("run", "grid.yaml", "--report=first")
+        self.assertIn("no round improved on the starting model",
+                      self.call("run", "grid.yaml", "--start-from=first",
+                                *flags("rounds.patience=2", "rounds.min_delta=1000")))
+
     def test_a_liar_a_restart_and_early_stopping(self):
         settings = flags("aggregation.byzantine=1", "adversaries.nodes=[0]", "adversaries.scale=50",
                          "adversaries.claims=[examples, loss, metrics, columns, model]",

@@ -115,6 +115,19 @@ TEST_CASE("after a takeover, all hosts resume from the backup's checkpoint") {
   CHECK(std::ranges::find(results, "b", &run_result::host)->per_round.at(0).round > 5);
 }
 
+TEST_CASE("if all candidates restart while a majority runs, the latest checkpoint leads") {
+  auto drawn =
+      written_scenario("topology.kind=star; rounds.max=20; checkpoint.every=4", {0, 1, 2, 2, 2});
+  drawn.options.hosts.backup_roots = {"b"};
+  drawn.options.faults.work = 1s;
+  drawn.host_faults = {{fault::resume, 0, 6500ms, 2s}, {fault::resume, 1, 6500ms, 4s}};
+  const auto results = successes(drawn);
+  REQUIRE(results.size() == 5);
+  CHECK(std::ranges::find(results, "a", &run_result::host)->per_round.at(0).round == 5);
+  for (auto& one : drawn.host_faults) one.what = fault::restart;
+  CHECK(successes(drawn).empty());  // they do not begin again from nothing
+}
+
 TEST_CASE("no backup takes over without a majority, or without the last agreed round") {
   auto drawn = with_backups("topology.kind=star; rounds.max=30");
   drawn.options.faults.work = 1s;

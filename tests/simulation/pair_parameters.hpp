@@ -20,6 +20,7 @@ struct parameters {
 inline const std::vector<parameters> all_parameters{
     {"", "swarm.seed=8; swarm.nodes=5; rounds.max=7"},
     {"topology.kind=gossip", "topology.pull=true"},
+    {"aggregation.rule=auto; aggregation.byzantine=1", "aggregation.threat=backdoor"},
     {"topology.kind=hierarchical; swarm.nodes=9", "topology.layers=3", effect::report},
     {"topology.kind=torus; swarm.nodes=12", "topology.rows=2; topology.columns=2"},
     {"topology.kind=regular", "topology.degree=2"},
@@ -207,7 +208,8 @@ inline const std::vector<other_keys> keys_not_tried{
      "hosts.list hosts.start_within hosts.finish_within hosts.return_within hosts.heartbeat "
      "hosts.silence_max hosts.queue_max hosts.compression hosts.bandwidth hosts.beacon "
      "hosts.policy hosts.ask_gateway hosts.keep_majority hosts.bans hosts.ban_after "
-     "hosts.peers_max hosts.buffer_max hosts.minimum hosts.backup_roots"},
+     "hosts.peers_max hosts.buffer_max hosts.minimum hosts.backup_roots hosts.through_root "
+     "rounds.work_max exchange.send_ahead"},
 };
 
 }  // namespace pair_matrix

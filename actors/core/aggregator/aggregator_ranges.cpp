@@ -16,9 +16,10 @@ namespace starling::actors {
 
 namespace {
 
-/// Whether every member of a round gets its combined ranges unchanged as the next model.
-bool are_ranges_final(const plan& run) {
-  return !run.server && run.options.exchange.fragments <= 1 && !run.leaves_take_turns();
+/// That needs every member of a round to get its combined ranges unchanged as the next model.
+bool sends_ranges_ahead(const plan& run) {
+  return run.options.exchange.send_ahead && !run.server && run.options.exchange.fragments <= 1 &&
+         !run.leaves_take_turns();
 }
 
 }  // namespace
@@ -116,7 +117,7 @@ void aggregator::continue_pull(messages::time_point now, effects& out) {
 }
 
 void aggregator::send_ahead(std::size_t index, const messages::tensor& range, effects& out) const {
-  if (downlink_ || !are_ranges_final(*plan_) || announced_->pull->layout().count() == 1) return;
+  if (downlink_ || !sends_ranges_ahead(*plan_) || announced_->pull->layout().count() == 1) return;
   for (const auto member : announced_->pull->senders()) {
     if (plan_->lives_here(member)) continue;
     out.sent_ahead.push_back(
@@ -136,7 +137,7 @@ void aggregator::drop_stalled(messages::time_point now) {
 /// The time spent pulling does not count against the round's deadline.
 void aggregator::drop(messages::node_id member, messages::time_point now) {
   if (plan_->presence && pulling() && announced_->pull->head() > 0 && !downlink_ &&
-      are_ranges_final(*plan_))
+      sends_ranges_ahead(*plan_))
     plan_->presence->withdrew_sent_ranges = true;
   round_.withdraw(member);
   round_.postpone(now);

@@ -355,6 +355,20 @@ void reject_operation(rejection_rows& rows) {
   constexpr feature backups{"hosts.backup_roots",
                             [](facts f) { return !f.options.hosts.backup_roots.empty(); }};
   exclude(rows, backups, {peers}, "there is no root");
+  constexpr feature through_root{"hosts.through_root",
+                                 [](facts f) { return f.options.hosts.through_root; }};
+  exclude(rows, through_root, {peers, hierarchy, backups, moves},
+          "hosts other than the root's must reach each other");
+  rows.push_back({{"aggregation.threat: backdoor",
+                   [](facts f) { return f.options.aggregation.threat == threat::backdoor; }},
+                  {"aggregation.rule, aggregation.before, split.parts or aggregation.byzantine: 0",
+                   [](facts f) {
+                     const auto& how = f.options.aggregation;
+                     return !std::holds_alternative<rule::covariance_filter>(how.rule) ||
+                            !how.before.empty();
+                   }},
+                  "it selects the covariance filter alone as the automatic defence",
+                  "remove it, or set only aggregation.byzantine beside it"});
   exclude(rows, backups, {asynchronous, searching, personal},
           "a backup continues from one model of a common round");
   exclude(rows, backups,

@@ -47,6 +47,13 @@ std::string unfit(const population_options& events, std::size_t nodes, node_id n
   return {};
 }
 
+bool adds_owners_without_moments(const actors::live_plan& run, const actors::rule_in_force& next) {
+  return run.terms.owners_keep_moments && next.make()->works_by_coordinate() &&
+         std::ranges::all_of(run.rules->starts(), [&](auto start) {
+           return run.rules->at(start)->byzantine(run.nodes) < next.byzantine(run.nodes);
+         });
+}
+
 /// Returns why the events cannot replace those of the run, or nothing.
 std::string replace_population(const actors::live_plan& run, population_options events,
                                round_number from) {
@@ -87,7 +94,12 @@ run_control::changed run_control::change(const aggregation_options& options, std
           run.check(run.population->now(), std::make_shared<actors::rule_schedule>(*next), round);
       if (!why.empty()) return why;
     }
+    if (adds_owners_without_moments(run, *next))
+      return std::string(
+          "a larger f would give each shard owners that lack the server optimizer's state\nhint: "
+          "plan the change in aggregation.changes, or set exchange.shards: off");
     rule_changed_ = true;
+    next->requested = std::make_shared<const aggregation_options>(options);
     next->from = round;
     run.rules->change(*std::move(next));
     return std::string();
@@ -150,7 +162,9 @@ run_control::changed run_control::hand_over(const std::shared_ptr<actors::handov
 }
 
 void run_control::attach(const actors::live_plan& running) {
-  rule_changed_ = false;
+  rule_changed_ = running.rules && std::ranges::any_of(running.rules->starts(), [&](auto start) {
+                    return running.rules->at(start)->requested != nullptr;
+                  });
   running_ = std::make_shared<const actors::live_plan>(running);
 }
 

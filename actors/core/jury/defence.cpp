@@ -64,6 +64,10 @@ void choose_defence(plan& run) {
                             settings_for_updates(run, needed) + ")");
   }
   how.rule = rule::trimmed_mean{f};
+  if (how.threat == threat::backdoor) {  // clipping would hide a backdoor from the filter
+    how.rule = rule::covariance_filter{f};
+    return;
+  }
   const bool by_coordinate =
       run.options.exchange.shards == shard_mode::on || *heard.rbegin() > filtered_updates_max;
   if (by_coordinate || !how.before.empty()) return;

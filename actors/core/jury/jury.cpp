@@ -137,6 +137,8 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
   context.threads = plan_->workers.get();
   context.changes_marked = plan_->marks_changes &&
                            !(plan_->presence && plan_->presence->any_older_than(host_protocol::v3));
+  context.revised = plan_->revised_rules &&
+                    !(plan_->presence && plan_->presence->any_older_than(host_protocol::v4));
   aggregation::account counted;
   if (plan_->graph->nodes() <= counted_nodes_max && !heard.empty()) {
     counted.sampled = std::max(values_looked_at / heard.size(), coordinates_min);

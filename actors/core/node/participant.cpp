@@ -67,6 +67,7 @@ bool participant::begin_work(time_point now, effects& out) {
   // With overlap, the work that is told now began when the last proposal left.
   work_ends_ = plan_->options.exchange.overlap ? std::max(now, work_ends_ + roster.work(id_))
                                                : now + roster.work(id_);
+  if (plan_->options.exchange.overlap && !plan_->overlaps(number_)) work_ends_ += roster.work(id_);
   depart(out);
   const bool comes = roster.comes_from(id_, number_).has_value();
   if (comes && (!luggage_ || luggage_->round != number_)) {
@@ -87,7 +88,7 @@ std::shared_ptr<remote_worker> participant::worker() const {
 
 bool participant::delegate(time_point now) {
   const auto remote = worker();
-  if (!remote || plan_->options.exchange.overlap) return false;
+  if (!remote || plan_->overlaps(number_)) return false;
   replace_mine({number_, adopted_, {}, mine_.score, {}});
   telling_ = telling::delegated;
   remote->call(number_, strategy_->parameters(), now - plan_->start);
@@ -186,7 +187,7 @@ void participant::replace_mine(messages::model_update next) {
 void participant::deliver(effects& out) {
   timers_.stop(timer::work);
   telling_ = telling::told;
-  if (plan_->options.exchange.overlap) works_ahead_ = out.again = true;
+  if (plan_->overlaps(number_)) works_ahead_ = out.again = true;
   if (plan_->eavesdropper && number_ >= plan_->options.adversaries.from_round) {
     const bool liar = plan_->lies(id_);
     out.whispers.push_back({id_, mine_, liar ? strategy_->parameters() : messages::tensor{}});

@@ -244,6 +244,16 @@ struct plan {
   std::shared_ptr<class split_run> split{};  ///< Null unless the members are stages of pipelines.
   /// In the plan of a single stage: its pipeline, which trains for the node.
   std::shared_ptr<class remote_worker> worker{};
+  /// False in a run that release 0.3 or earlier has begun, which aggregates as it did then.
+  bool revised_rules = true;
+
+  /// The round that sends its own work despite `exchange.overlap`; 0: none.
+  [[nodiscard]] messages::round_number flushed_round() const {
+    return {options.exchange.flush.value_or(false) ? options.rounds.max : 0};
+  }
+  [[nodiscard]] bool overlaps(messages::round_number r) const {
+    return options.exchange.overlap && r != flushed_round();
+  }
 
   /// How many nodes of the swarm may lie in round `r`; 0 without a defence.
   [[nodiscard]] std::size_t liars_tolerated(messages::round_number r) const {

@@ -29,6 +29,17 @@ residence::residence(const std::vector<host_options>& hosts, std::size_t here, s
   present_root_ = std::make_shared<std::atomic<std::size_t>>(root_);
 }
 
+std::shared_ptr<const residence> residence::through_root(std::vector<host_options>& hosts) const {
+  for (auto& host : hosts) {
+    if (host.is_seat() || !host.membership.empty())
+      throw std::invalid_argument(
+          host.name +
+          ": guests and hosts with a membership connect to all hosts; remove hosts.through_root");
+    if (&host != &hosts[root_]) host.gateway = hosts[root_].name;
+  }
+  return std::make_shared<const residence>(hosts, here_, ends_.back(), aggregators_);
+}
+
 void residence::settle_aggregators(const std::vector<host_options>& hosts) {
   std::optional<std::size_t> root;
   for (std::size_t i = 0; i < hosts.size(); ++i) {

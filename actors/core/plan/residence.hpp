@@ -25,6 +25,10 @@ class residence {
   [[nodiscard]] bool lives_here(messages::node_id member) const { return host_of(member) == here_; }
   /// Whether the two hosts are connected: all are, but those that have a gateway with it alone.
   [[nodiscard]] bool speaks_with(std::size_t host) const { return speaks_with_[host]; }
+  /// Makes the root's host the gateway of all others, and of those in `hosts`, for
+  /// `hosts.through_root`.
+  [[nodiscard]] std::shared_ptr<const residence> through_root(
+      std::vector<host_options>& hosts) const;
   /// How many nodes live with a host.
   [[nodiscard]] std::size_t nodes_of(std::size_t host) const {
     return ends_[host] - (host == 0 ? 0 : ends_[host - 1]);

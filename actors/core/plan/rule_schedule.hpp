@@ -24,6 +24,8 @@ struct rule_in_force {
   std::function<std::size_t(std::size_t n)> byzantine;  ///< f among n proposals.
   messages::round_number from{};                        ///< The first round it combines.
   bool defends = false;  ///< It is meant to withstand liars, whether or not it has an f.
+  /// What a program has asked for during the run; null for the rules of the swarm file.
+  std::shared_ptr<const aggregation_options> requested{};
 
   /// How many of n nodes' claims may be false: f, or any minority for a defence without one.
   [[nodiscard]] std::size_t claims_doubted(std::size_t n) const;
@@ -39,6 +41,7 @@ struct rule_terms {
   std::string weighed_by{};
   /// The key that forbids any other rule than the first; empty: none.
   std::string fixed_by{};
+  bool owners_keep_moments = false;  ///< Of the server optimizer, each for its own shards.
 };
 /// What stands in the way of a rule: the key, and why in one sentence.
 struct unfit_rule {

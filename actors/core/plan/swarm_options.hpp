@@ -56,6 +56,8 @@ struct round_options {
   bool quorum_given = false;
   std::string monitor = "loss";  ///< The figure that `patience` follows.
   starling::monitor_mode monitor_mode = starling::monitor_mode::automatic;
+  /// How long another host's reports that it is working may hold one round.
+  std::chrono::microseconds work_max = std::chrono::hours(6);
 
   [[nodiscard]] bool spares_silent_senders() const {
     return !quorum_given && quorum >= 1 && mode != round_mode::asynchronous;
@@ -80,6 +82,9 @@ struct exchange_options {
   /// How the root sends the changes of its model: "auto", "none" or a chain.
   std::string compression_down = "auto";
   shard_mode shards = shard_mode::automatic;
+  bool send_ahead = false;  ///< A star returns ranges of the result before it has all updates.
+  /// With `overlap`: the last round trains before it sends. None: it does not, with a warning.
+  std::optional<bool> flush{};
 };
 
 enum class coordination_mode : unsigned char {
@@ -259,6 +264,7 @@ struct hosts_options {
   /// The hosts that take over the root of a tree if its host fails, by name.
   std::vector<std::string> backup_roots{};
   bool agree_on_model = false;  ///< The run ends with a `run_result::swarm_model`.
+  bool through_root = false;    ///< The hosts of a star connect only to the root's host.
 };
 
 /// What differential privacy hides.

@@ -23,6 +23,7 @@ enum class host_protocol : unsigned char {
   v1,       ///< It decodes the messages between nodes up to `model_request`.
   v2,       ///< It also decodes shards, ranges and tensor announcements.
   v3,       ///< It has also compared its settings, and takes part in the agreement on the result.
+  v4,       ///< It also aggregates by `round_context::revised`.
 };
 
 /// To the monitor: news of another host, for the agreement on the result.

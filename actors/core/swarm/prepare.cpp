@@ -7,6 +7,7 @@
 
 #include "actors/core/adversary/adversary.hpp"
 #include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/saved_rules.hpp"
 #include "actors/core/compatibility/idle_nodes.hpp"
 #include "actors/core/compatibility/rule_limits.hpp"
 #include "actors/core/compatibility/table.hpp"
@@ -16,6 +17,7 @@
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/round_roster.hpp"
+#include "actors/core/resources/training_memory.hpp"
 #include "actors/core/task/client_exchange.hpp"
 #include "actors/core/task/learning.hpp"
 #include "actors/core/task/optimizing.hpp"
@@ -264,6 +266,9 @@ void add_shard_owners(plan& run, const plug_ins& own) {
   if (choose_exchange(run, 0).shards == 0) return;
   run.shards = std::make_shared<const shard_owners>(
       shard_owners{owner_nodes(run.options), run.server != nullptr && !own.server});
+  run.live.terms.owners_keep_moments = run.shards->take_server_step &&
+                                       server_moments(run.options) > 0 &&
+                                       choose_exchange(run, run.dimension).shards > 0;
 }
 
 plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& context) {
@@ -324,6 +329,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   auto& run = out.run;
   run.live.check = check_of_changes(std::move(options), own);
   const swarm_facts facts(run, own, context);
+  restore_rules(run, own.resumed.get());
   run.books = empty_books(run);
   if (run.options.privacy.enabled()) modules().open_privacy_account(run, own);
   if (facts.external) {

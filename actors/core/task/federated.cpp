@@ -140,9 +140,11 @@ exchange_wrapper plan_exchange(plan& run, bool of_clients) {
   if (!downlink) throw invalid_swarm("exchange.compression_down", downlink.error());
   run.downlink = *downlink;
   run.exact_statistics = of_clients;
-  return [parts = run.fragments(), overlap = how.overlap, codec = run.codec, of_clients](
-             made_learner made, messages::node_id node, messages::sample_count samples) {
-    const optimizers::streamed_learner::options streamed{parts, overlap, samples, of_clients};
+  return [parts = run.fragments(), overlap = how.overlap, flushed = run.flushed_round(),
+          codec = run.codec,
+          of_clients](made_learner made, messages::node_id node, messages::sample_count samples) {
+    const optimizers::streamed_learner::options streamed{parts, overlap, samples, of_clients,
+                                                         flushed};
     if (parts.count > 1 || overlap) {
       made = std::make_unique<optimizers::streamed_learner>(std::move(made), streamed);
     }
@@ -162,12 +164,13 @@ learner_factory with_exchange(plan& run, learner_factory learner) {
 void add_validation(prepared& out) {
   const auto& o = out.run.options;
   if (o.aggregation.by_loss.drop == 0) return;
-  const auto test = out.data.test;
+  const auto test = out.validation ? out.validation : out.data.test;
   if (!test || test->size() == 0) {
     throw invalid_swarm("aggregation.by_loss.drop", "the aggregator needs held-out examples");
   }
   // Where results are measured on the first ones, those have no say in who is believed.
-  const std::size_t first = o.evaluation.samples < test->size() ? o.evaluation.samples : 0;
+  const std::size_t first =
+      !out.validation && o.evaluation.samples < test->size() ? o.evaluation.samples : 0;
   out.run.validation = [test, first, learned = out.learned,
                         count = o.aggregation.by_loss.examples](std::uint64_t seed) {
     messages::random_source random(seed);

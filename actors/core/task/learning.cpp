@@ -12,6 +12,7 @@
 #include "actors/core/task/pretrained_task.hpp"
 #include "actors/core/task/rare_classes.hpp"
 #include "actors/core/task/training_alone.hpp"
+#include "actors/core/task/validation_split.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/member_paths.hpp"
@@ -227,6 +228,7 @@ void add_learners(prepared& out, const plug_ins& own) {
   const auto& o = run.options;
   out.data = load_data(o, own);
   keep_held_out_rows(run, out.data, own.resumed.get());
+  split_off_validation(out);
   out.learned = model_for(o, own, out.data);
   if (own.device) out.data.remarks.push_back("large products go to " + own.device->name());
   const auto& data = out.data;

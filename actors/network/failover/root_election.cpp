@@ -61,11 +61,32 @@ void root_election::recover(messages::time_point now) {
   self().recovered = forgotten && (meets_every_majority || started_together_.size() >= majority());
 }
 
+/// Then a later confirmation is false, or of a state that is lost, and waiting for it cannot help.
+bool root_election::holds_best_surviving_state() const {
+  const auto& me = own();
+  const bool is_best = std::ranges::all_of(how_.candidates, [&](auto one) {
+    const auto other = hosts_.find(one);
+    return other != hosts_.end() && !other->second.leads && other->second.held <= me.held;
+  });
+  if (!is_best || me.held > root_position{}) return is_best;
+  // Starting from nothing must not discard what most hosts have trained.
+  const auto untrained = std::ranges::count_if(closed_, [this](const auto& one) {
+    return one.second == 0 && how_.voters.contains(one.first) && hosts_.contains(one.first);
+  });
+  return how_.start.confirmed == root_position{} &&
+         static_cast<std::size_t>(untrained) + 1 >= majority();
+}
+
 void root_election::campaign(messages::time_point now) {
   auto& me = self();
+  const bool is_best = holds_best_surviving_state();
   const auto backed = [&](auto test) {
+    // A candidate's state is final only once it is in the new term.
+    const bool overrules = is_best && std::ranges::all_of(how_.candidates, [&](auto one) {
+                             return test(hosts_.at(one));
+                           });
     return count_voters([&](const root_status& voter) {
-             return voter.confirmed <= me.held && test(voter);
+             return (overrules || voter.confirmed <= me.held) && test(voter);
            }) >= majority();
   };
   if (standing_ == me.term && backed([&](const auto& voter) { return voter.term == me.term; })) {

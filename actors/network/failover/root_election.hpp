@@ -56,6 +56,8 @@ class root_election {
   root_election(options how, messages::time_point now);
 
   void hear(std::size_t host, const root_status& said);
+  /// The last round that has closed on that host, or that it has resumed from.
+  void hear_round(std::size_t host, std::uint64_t closed) { closed_[host] = closed; }
   void lost(std::size_t host) {
     if (host != how_.here) hosts_.erase(host);
   }
@@ -83,6 +85,7 @@ class root_election {
   template <class Test>
   [[nodiscard]] std::size_t count_voters(Test test) const;
   void recover(messages::time_point now);
+  [[nodiscard]] bool holds_best_surviving_state() const;
   void campaign(messages::time_point now);
   void confirm();
 
@@ -90,6 +93,7 @@ class root_election {
   std::map<std::size_t, root_status> hosts_;
   std::set<std::size_t> started_together_;  ///< Voters that were recovering while this host was.
   std::set<std::size_t> lagging_;
+  std::map<std::size_t, std::uint64_t> closed_;
   std::size_t root_;
   std::uint64_t root_term_ = 0;
   std::optional<std::uint64_t> standing_;  ///< The term that this process asks for.

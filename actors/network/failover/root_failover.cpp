@@ -95,6 +95,10 @@ void root_failover::begin_term() {
   term_ = std::make_shared<root_term>();
   term_->number = election_.own().term;
   names_.clear();
+  if (election_.own().confirmed > election_.own().held && on_news_)
+    on_news_(host_name(*plan_),
+             "leads from the latest state that any candidate holds; if later rounds have closed, "
+             "they are repeated");
   if (!held_) return;
   auto from = *held_;
   auto news = "continues as the root from round " + std::to_string(from.round);

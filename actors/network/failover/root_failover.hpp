@@ -33,6 +33,9 @@ class root_failover {
     peers_.erase(host);
   }
   void hear(const host_posted& said);
+  void hear_round(std::size_t host, messages::round_number closed) {
+    election_.hear_round(host, closed.value);
+  }
   /// The root here has a new state.
   void replicate(std::shared_ptr<const root_state> state);
   /// After each event, and at `next_deadline`. `running`: the run has begun, and has no result yet.

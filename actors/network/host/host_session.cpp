@@ -6,6 +6,7 @@
 
 #include "actors/audit/audit_log_driver.hpp"
 #include "actors/core/external/topics_driver.hpp"
+#include "actors/core/external/work_signal_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/reports/program_run.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
@@ -56,6 +57,8 @@ void host_session::hear(const host_line& line) {
 void host_session::hear(const host_said& said) {
   if (plan_->program && said.what.phase == messages::host_phase::leaving)
     plan_->program->host_left(said.host);
+  if (options_.parent == said.host) claimed_.clear();  // a leaf does not close every round
+  if (failover_) failover_->hear_round(said.host, said.what.round);
   note(others_.heard(said.host, said.what, io_->now()));
   carry_out(muster_.heard(said.host, said.what, io_->now()));
 }
@@ -71,6 +74,7 @@ void host_session::hear(const host_called& /*what*/) {
 void host_session::closed(messages::round_number round) {
   others_.closed(round);
   report_work_at_.clear();
+  claimed_.clear();
   carry_out(muster_.closed(round));
 }
 
@@ -168,6 +172,8 @@ void host_session::hear(host_posted said) {
     const auto key = std::bit_cast<messages::verification_key>(what.key);
     return send_cosign(said.host, settings_.audit->receive(said.host, key, what.content));
   }
+  const bool is_activity = what.topic == working_topic || what.topic == transferring_topic;
+  if (is_activity && !accept_activity(what.host)) return;
   if (what.topic == agreement_topic) {
     io_->to_monitor(host_event{what.host, host_event::kind::message, what.content});
   } else if (settings_.said) {
@@ -183,9 +189,7 @@ void host_session::hear(host_posted said) {
   const bool is_hub = hosts.peers_max > 0 ||
                       (plan_->graph->aggregators() > 0 && !options_.parent) ||
                       plan_->home->root() == options_.here;
-  if (what.hops == 0 ||
-      (!is_hub && (what.topic == working_topic || what.topic == transferring_topic)))
-    return;
+  if (what.hops == 0 || (!is_hub && is_activity)) return;
   --what.hops;
   pass_on(what, said.host, what.host);
 }
@@ -264,6 +268,21 @@ void host_session::arm(std::optional<messages::time_point> next) {
   io_->wake_at(*next);
 }
 
+bool host_session::accept_activity(std::size_t host) {
+  if (!plan_->work || plan_->program) return true;  // a program has its policy's duration_max
+  const auto now = io_->now();
+  const auto limit = plan_->options.rounds.work_max;
+  auto& claimed = claimed_.try_emplace(host, claimed_work{now}).first->second;
+  if (claimed.total >= limit) return false;
+  claimed.total += std::min<messages::duration>(now - std::exchange(claimed.reported_at, now),
+                                                activity_report_lifetime(plan_->options.hosts));
+  if (claimed.total >= limit && settings_.on_news)
+    settings_.on_news(options_.hosts[host],
+                      "has worked on this round for rounds.work_max, and now counts as silent; "
+                      "raise that key if rounds take so long");
+  return claimed.total < limit;
+}
+
 void host_session::note_working(std::size_t host) {
   const auto now = io_->now();
   // Two short steps with a long transfer between them are no long step.
@@ -274,7 +293,7 @@ void host_session::note_working(std::size_t host) {
   if (now < due || !settings_.on_news || !plan_->work || plan_->split) return;
   due = now + std::chrono::minutes(1);
   settings_.on_news(options_.hosts[host],
-                    "is still working on this round; set rounds.deadline to limit the wait");
+                    "is still working on this round; rounds.work_max limits the wait");
 }
 
 }  // namespace starling::actors

@@ -57,6 +57,8 @@ class host_session {
   void tell_result(std::vector<std::uint8_t> result);
   /// Tells the user, now and then, of a host that holds a round by working.
   void note_working(std::size_t host);
+  /// Charges a report of activity to its host. False once that has used up `rounds.work_max`.
+  bool accept_activity(std::size_t host);
   void arm(std::optional<messages::time_point> next);
 
   muster_options options_;
@@ -74,6 +76,11 @@ class host_session {
   /// By host: messages may have been lost, so until then its nodes are asked again even if they
   /// work.
   std::map<std::size_t, messages::time_point> repair_until_;
+  struct claimed_work {
+    messages::time_point reported_at;
+    messages::duration total{};
+  };
+  std::map<std::size_t, claimed_work> claimed_;  ///< By host, in this round.
   bool departed_ = false;
 };
 

@@ -247,14 +247,22 @@ void membership_actor::introduce() {
 void membership_actor::judge() {
   const auto& hosts = shared_->options.hosts;
   if (hosts.keep_majority) {
-    const auto seen = core_->list().reachable(roster_);
-    shared_->presence->hold(core_->cut_off() || !may_lead(roster_.size(), seen));
+    auto seen = core_->list().reachable(roster_);
+    const auto probed = seen.size();
+    for (std::uint32_t i = 0; i < roster_.size(); ++i) {
+      if (is_connected_through_nat(i) && std::ranges::count(seen, messages::node_id{i}) == 0)
+        seen.push_back({i});
+    }
+    std::sort(seen.begin(), seen.end());
+    shared_->presence->hold((core_->cut_off() && seen.size() == probed) ||
+                            !may_lead(roster_.size(), seen));
   }
   auto& counters = *shared_->between_hosts;
   std::array<std::uint64_t, standing_names.size()> members{};
   for (std::size_t i = 0; i < roster_.size(); ++i) {
     const auto* known = core_->table().find(roster_[i]);
-    const auto now = known == nullptr ? standing::dead : known->status;  // long dead: forgotten
+    auto now = known == nullptr ? standing::dead : known->status;  // long dead: forgotten
+    if (now != standing::left && is_connected_through_nat(i)) now = standing::alive;
     ++members[static_cast<std::size_t>(now)];
     if (now == standings_[i]) continue;
     if (now == standing::dead) count(counters.hosts_died);
@@ -263,6 +271,14 @@ void membership_actor::judge() {
     if (on_news_) on_news_(hosts.list[i].name, to_string(now));
   }
   for (std::size_t i = 0; i < members.size(); ++i) counters.members[i] = members[i];
+}
+
+/// Such a connection may be relayed, which probes are not. Its heartbeats count in their place.
+bool membership_actor::is_connected_through_nat(std::size_t host) const {
+  const auto& each = shared_->between_hosts->each;
+  const auto& listener = shared_->options.hosts.list[std::min(host, shared_->home->here())];
+  return host < each.size() && each[host].connected != 0 &&
+         listener.address.find("nat://") != std::string::npos;
 }
 
 std::size_t membership_actor::place(const member_id& who) const {

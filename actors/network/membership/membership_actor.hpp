@@ -48,6 +48,7 @@ class membership_actor : public membership_handle::base {
   /// To those whose keys are not known yet.
   void introduce();
   void judge();
+  [[nodiscard]] bool is_connected_through_nat(std::size_t host) const;
   void refuse(const member_refusal& why, const std::string& from);
   [[nodiscard]] std::size_t place(const messages::member_id& who) const;
   void arm();

@@ -42,8 +42,10 @@ void require_no_small_cell(part_state& state, const std::string& slot, const std
                     " rows, the smallest that the site's policy allows";
   const auto local = what + text + " (one has " + std::to_string(rows) + ')';
   if (rows == 0 || state.failure || state.withdraw_table(slot, local)) return;
-  state.failure = {
-      part_failure::reason::policy, local, "a column or filter" + text, {run_cause::small_cell}};
+  state.failure = {part_failure::reason::policy,
+                   local + state.policy.cell_rule_hint(),
+                   "a column or filter" + text,
+                   {run_cause::small_cell}};
 }
 
 /// What a column adds to the masked count of the rows that differ from all the others.

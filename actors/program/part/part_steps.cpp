@@ -202,7 +202,7 @@ void part_state::run_stage(const part_plan::step& step) {
       return sent.origin.sums.contains(small);
     };
     if (!withdraw(has_sum, local))
-      throw part_stopped(part_failure::reason::policy, local, text, true);
+      throw part_stopped(part_failure::reason::policy, local + policy.cell_rule_hint(), text, true);
   }
   for (const auto position : step.outputs) {
     store_checked(position, std::move(computed.values.at(plan.entries[position].name)));

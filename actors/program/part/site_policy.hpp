@@ -41,6 +41,12 @@ struct site_policy {
   /// Whether a bundled program with masked sums may have the cell rule applied to their total.
   bool total_cells = false;
 
+  /// Ends the message of a stop by the cell rule.
+  [[nodiscard]] const char* cell_rule_hint() const {
+    const bool is_default = smallest_cell == site_policy().smallest_cell && pairs;
+    return is_default ? "; the policy `standard` is less strict" : "";
+  }
+
   /// DataSHIELD's default thresholds.
   static site_policy standard() {
     return {.smallest_cell = 3, .pairs = false, .levels_max = 40, .levels_per_row = 0.33};

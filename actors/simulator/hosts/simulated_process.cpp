@@ -88,7 +88,7 @@ std::shared_ptr<const plan> simulated_process::start(plan run) {
     run.options.rounds.max = run.privacy->last_round();
   }
   run.presence = std::make_shared<host_presence>(run.home->hosts());
-  run.presence->set_protocol(host_, host_protocol::v3);
+  run.presence->set_protocol(host_, host_protocol::v4);
   run.between_hosts = std::make_shared<host_counters>();
   for (const auto& host : run.options.hosts.list) run.between_hosts->each.emplace_back(host.name);
 

@@ -10,6 +10,7 @@
 #include "actors/workloads/reinforcement/policy_task.hpp"
 #include "actors/workloads/reinforcement/score_cache_driver.hpp"
 #include "aggregation/catalogue/attacks.hpp"
+#include "aggregation/catalogue/rules.hpp"
 #include "messages/types/content_hash.hpp"
 #include "optimizers/reinforcement/evaluation/fleet_evaluation.hpp"
 #include "optimizers/reinforcement/learners/catalogue.hpp"
@@ -109,15 +110,27 @@ void add_policy_evaluation(plan& run, const policy_task& task, bool starts_train
   };
 }
 
-/// Whether tables reach a plain mean with all their bits.
-bool averages_over_visitors(const swarm_options& o, const policy_task& task, const plug_ins& own) {
+/// Marks work where tables reach the mean, or a ranking with an f, with all their bits.
+void choose_change_marks(plan& run, const policy_task& task, const plug_ins& own) {
+  const auto& o = run.options;
   const auto kind = task.learned->shape().kind;
-  return (kind == optimizers::policy_kind::table ||
-          kind == optimizers::policy_kind::double_table) &&
-         o.nodes > 1 && std::holds_alternative<rule::mean>(o.aggregation.rule) &&
-         o.aggregation.before.empty() && !own.rules && own.stages.empty() && !o.privacy.enabled() &&
-         !o.secure_aggregation.enabled && !o.exchange.overlap && !o.rounds.fedbuff &&
-         o.exchange.compression == "none" && !hosts_compress_lossily(o);
+  if ((kind != optimizers::policy_kind::table && kind != optimizers::policy_kind::double_table) ||
+      o.nodes == 1 || own.rules)
+    return;
+  const bool is_exact = o.aggregation.before.empty() && own.stages.empty() &&
+                        !o.privacy.enabled() && !o.secure_aggregation.enabled &&
+                        !o.exchange.overlap && !o.rounds.fedbuff &&
+                        o.exchange.compression == "none" && !hosts_compress_lossily(o);
+  const bool is_median = std::holds_alternative<rule::median>(o.aggregation.rule);
+  const bool ranks =
+      (is_median || std::holds_alternative<rule::trimmed_mean>(o.aggregation.rule)) &&
+      run.revised_rules && aggregation::byzantine_max(o.aggregation, o.nodes) > 0;
+  run.marks_changes = is_exact && (ranks || std::holds_alternative<rule::mean>(o.aggregation.rule));
+  if (is_median && !run.marks_changes)
+    run.warn(
+        run_cause::unusual_setting,
+        "under this median, a cell of the table learns only in rounds in which half of the nodes "
+        "visit it; with aggregation.byzantine: f and exact updates, f + 1 nodes suffice");
 }
 
 /// The same keys in another order would put each number into another input.
@@ -151,7 +164,7 @@ void add_reinforcement_learners(prepared& out, const plug_ins& own) {
   run.dimension = run.initial.size();
   add_policy_evaluation(run, task, own.start_notes.has_value());
   note_layout(run, spaces, own);
-  run.marks_changes = averages_over_visitors(options, task, own);
+  choose_change_marks(run, task, own);
 
   const auto poison = own.attack ? own.poison : aggregation::poison_of(options.adversaries.how);
 

@@ -31,6 +31,16 @@ tensor shifted(const gathering& heard, tensor a, float sign, const tensor& b) {
   return a;
 }
 
+/// The lower median of the values that have any weight; a minority cannot raise it.
+double median_of_weighted(const std::vector<double>& values, const std::vector<double>& weights) {
+  std::vector<double> counted;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (weights[i] > 0) counted.push_back(values[i]);
+  }
+  std::ranges::sort(counted);
+  return counted.at((counted.size() - 1) / 2);
+}
+
 /// v + share · (mean - v), in the storage of the mean; an empty v is zero.
 tensor towards(const gathering& heard, const tensor& v, tensor mean, double share) {
   const std::span<float> out = mean.mutate();
@@ -45,7 +55,9 @@ tensor towards(const gathering& heard, const tensor& v, tensor mean, double shar
 }  // namespace
 
 centered_clipping::centered_clipping(const starling::rule::centered_clipping& options)
-    : radius_(options.radius), iterations_(std::max<std::size_t>(options.iterations, 1)) {}
+    : radius_(options.radius),
+      iterations_(std::max<std::size_t>(options.iterations, 1)),
+      derives_radius_(options.derive_radius) {}
 
 /// The numbers of `carried_`.
 std::optional<std::vector<std::byte>> centered_clipping::memory() const {
@@ -73,11 +85,15 @@ messages::result<messages::combination, rule_error> centered_clipping::decide(ga
   std::vector<double> away;
   std::vector<double> clipped(due.size());
   std::vector<double> counted(due.size());  // what v holds of each row
+  const bool derives = derives_radius_.value_or(
+      heard.revised() && radius_ == starling::rule::centered_clipping{}.radius);
+  double radius = radius_;
   for (std::size_t step = 0; step < iterations_; ++step) {
     away = heard.squared_distances_to(v);
+    if (derives) radius = std::min(radius_, std::sqrt(median_of_weighted(away, due)));
     for (std::size_t i = 0; i < due.size(); ++i) {
       away[i] = std::sqrt(away[i]);
-      clipped[i] = away[i] > radius_ ? due[i] * (radius_ / away[i]) : due[i];
+      clipped[i] = away[i] > radius ? due[i] * (radius / away[i]) : due[i];
     }
     const double share = std::accumulate(clipped.begin(), clipped.end(), 0.0) / total;
     v = towards(heard, v, heard.mean(clipped), share);
@@ -86,7 +102,7 @@ messages::result<messages::combination, rule_error> centered_clipping::decide(ga
     }
   }
   for (std::size_t i = 0; i < away.size(); ++i) {
-    if (away[i] > radius_) heard.judge(i, messages::refusal::clipped, away[i], radius_);
+    if (away[i] > radius) heard.judge(i, messages::refusal::clipped, away[i], radius);
   }
   heard.weigh(clipped);
   heard.count(counted);

@@ -40,6 +40,7 @@ class centered_clipping : public rule {
  private:
   double radius_;
   std::size_t iterations_;
+  std::optional<bool> derives_radius_;
   messages::tensor carried_;  // the last combination less its origin; empty: zero
 };
 

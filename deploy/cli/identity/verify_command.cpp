@@ -25,6 +25,7 @@ struct verify_arguments {
   std::string key;
   std::string passphrase;
   bool json = false;
+  bool skip_page = false;
 };
 
 int verify_run_directory(const verify_arguments& a) {
@@ -47,7 +48,9 @@ int verify_run_directory(const verify_arguments& a) {
     found = verify_run(a.path, {a.signer,
                                 a.witnesses,
                                 {a.witness_directories.begin(), a.witness_directories.end()},
-                                read_run_key(a.key, a.passphrase)});
+                                read_run_key(a.key, a.passphrase),
+                                std::nullopt,
+                                a.skip_page});
   } catch (const std::invalid_argument& e) {
     return refuse(e.what());
   }
@@ -101,6 +104,9 @@ void add_verify(CLI::App& program, int& status) {
                    "signer is accepted, and only integrity is checked")
       ->check(a_peer_id())
       ->type_name("PEER");
+  command->add_flag("--skip-page", a->skip_page,
+                    "Check the files that `report.html` is drawn from, but not the page, which "
+                    "another release may have redrawn");
   command
       ->add_option("--witness", a->witnesses,
                    "Peer id of another host that must have cosigned the whole audit log")

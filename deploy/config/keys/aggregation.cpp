@@ -97,6 +97,17 @@ void add_rule_parameters(std::vector<key>& all) {
                          "The clipping radius (tau), which bounds the influence of one update.",
                          member, [](auto& r) -> decltype(&r.radius) { return &r.radius; }));
   all.push_back(
+      held_key({"aggregation.derive_radius", set_by::anybody, hold::all_hosts, scope::training},
+               or_word(flag(), "auto", "auto, true, false"),
+               "Clip at the median distance of the updates, if that is less than `radius`. `auto` "
+               "is true if `radius` has its default.",
+               member, [](auto& r) -> decltype(&r.derive_radius) { return &r.derive_radius; }));
+  all.push_back(
+      make_key({"aggregation.threat", set_by::anybody, hold::all_hosts, scope::training},
+               one_of<threat>({{"untargeted", threat::untargeted}, {"backdoor", threat::backdoor}}),
+               "What the automatic defence is chosen for: attacks on the accuracy, or backdoors.",
+               [](auto& o) { return &o.aggregation.threat; }));
+  all.push_back(
       held_key({"aggregation.coordinates", set_by::anybody, hold::all_hosts, scope::training},
                whole<std::size_t>(1, count_max), "The number of coordinates to sample (b).", member,
                [](auto& r) -> decltype(&r.coordinates) { return &r.coordinates; }));

@@ -124,6 +124,17 @@ std::vector<key> exchange_keys() {
                    "Overlap communication with training: a node keeps training while its update is "
                    "in transit.",
                    [](auto& o) { return &o.exchange.overlap; }),
+          make_key({"exchange.flush", set_by::anybody, hold::on_resume, scope::training},
+                   or_word(flag(), "auto", "auto, true, false"),
+                   "With `overlap`: round `rounds.max` trains before it sends, so that no training "
+                   "is lost. A run that is extended later then differs from one that was planned "
+                   "so long. `auto` is false, with a warning.",
+                   [](auto& o) { return &o.exchange.flush; }),
+          make_key({"exchange.send_ahead", set_by::file, hold::free, scope::training}, flag(),
+                   "The root of a star returns ranges of a large model while updates still arrive, "
+                   "which is faster on slow links. If a node then drops out, the others can infer "
+                   "part of its update.",
+                   [](auto& o) { return &o.exchange.send_ahead; }),
           make_key({"exchange.shards", set_by::anybody, hold::on_resume, scope::training},
                    shard_modes(),
                    "Aggregate updates shard by shard. In a mesh each host then receives only the "

@@ -84,6 +84,14 @@ void add_topology(std::vector<key>& all) {
   all.back().required = true;
 }
 
+key work_max_key() {
+  return make_key({"rounds.work_max", set_by::anybody, hold::free, scope::training},
+                  duration(std::chrono::seconds(1)),
+                  "Without `deadline`: how long a round waits for another host that reports that "
+                  "it is working or transferring. After that, its nodes count as silent.",
+                  [](auto& o) { return &o.rounds.work_max; });
+}
+
 void add_round_closing(std::vector<key>& all) {
   all.push_back(make_key({"rounds.max", set_by::anybody, hold::free, scope::training},
                          whole<std::uint64_t>(1, count_max), "The maximum number of rounds.",
@@ -114,6 +122,7 @@ void add_round_closing(std::vector<key>& all) {
       whole<std::uint64_t>(1, count_max),
       "The number of consecutive missed deadlines after which the run fails for lack of a quorum.",
       [](auto& o) { return &o.rounds.deadlines_missed_max; }));
+  all.push_back(work_max_key());
   all.push_back(
       make_key({"rounds.sample", set_by::anybody, hold::all_hosts, scope::training},
                real<double>({0, 1, true}),

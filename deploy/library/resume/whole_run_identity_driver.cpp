@@ -54,6 +54,12 @@ void whole_run::identify_run() {
     add_service(modules().keep_secure_sums);
   if (std::holds_alternative<rule::automatic>(options_.aggregation.rule)) {
     tell(run_news::kind::remark, "defence: " + actors::rule_text(run, {1}));
+    if (run.liars_tolerated({1}) == 0) return;
+    tell(run_news::kind::remark,
+         options_.aggregation.threat == threat::backdoor
+             ? "this defence is for backdoors, from ten nodes; attacks on the accuracy cost more "
+               "than without aggregation.threat"
+             : "this defence does not stop backdoors; for those, set aggregation.threat: backdoor");
   }
 }
 

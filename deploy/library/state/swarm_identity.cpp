@@ -58,6 +58,8 @@ std::string first_swarm_identity(const swarm_options& options) {
   what.rounds.patience = 0;
   what.rounds.min_delta = 0;
   what.hosts.agree_on_model = false;
+  what.hosts.through_root = what.exchange.send_ahead = false;
+  what.rounds.work_max = round_options{}.work_max;
   what.checkpoint = {};
   what.compliance = {};
   what.evaluation = {};
@@ -120,6 +122,7 @@ actors::setting_map binding_settings(const swarm_options& options) {
   });
   if (!options.privacy.shared_noise)
     settings.erase("privacy.rows");  // each site may declare its own
+  if (options.hosts.through_root) settings["hosts.through_root"] = "true";
   if (options.hosts.minimum > 0) settings["hosts.minimum"] = std::to_string(options.hosts.minimum);
   for (const auto& name : options.hosts.backup_roots) settings["hosts.backup_roots"] += name + ',';
   return settings;

@@ -170,6 +170,10 @@ std::vector<key> host_keys() {
       "End with one model for the whole swarm, beside each host's own, and pool the hosts' figures "
       "of it. In gossip and rings, every host receives the final models of all nodes.",
       [](auto& o) { return &o.hosts.agree_on_model; }));
+  all.push_back(
+      make_key({"hosts.through_root", set_by::file, hold::free, scope::training}, flag(),
+               "In a star, each host connects only to the root's host, and not to all others.",
+               [](auto& o) { return &o.hosts.through_root; }));
   add_host_timeouts(all);
   add_host_transport(all);
   all.push_back(

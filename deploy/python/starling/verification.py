@@ -57,7 +57,8 @@ def verify(directory: str | os.PathLike[str], signer: str | None = None, *,
            witnesses: Sequence[str] = (),
            witness_dirs: Sequence[str | os.PathLike[str]] = (),
            key: str | os.PathLike[str] | None = None,
-           passphrase: str | os.PathLike[str] | None = None) -> Verification:
+           passphrase: str | os.PathLike[str] | None = None,
+           skip_page: bool = False) -> Verification:
     """Checks a run directory offline, as `starling verify` does.
 
     Args:
@@ -67,6 +68,7 @@ def verify(directory: str | os.PathLike[str], signer: str | None = None, *,
         witness_dirs: Run directories of other hosts, which must have seen this very log.
         key: The key file of an encrypted run. With it, each file must also decrypt.
         passphrase: Instead of `key`, the file that holds the passphrase.
+        skip_page: Checks only the inputs of report.html, which another release may have redrawn.
 
     Returns:
         The findings. An altered directory raises nothing.
@@ -84,5 +86,5 @@ def verify(directory: str | os.PathLike[str], signer: str | None = None, *,
     paths = [os.path.expanduser(os.fsdecode(one)) for one in (directory, *witness_dirs)]
     secrets = [os.path.expanduser(os.fsdecode(one or "")) for one in (key, passphrase)]
     found = _native.verify(paths[0], signer or "", list(witnesses), paths[1:], secrets[0],
-                           secrets[1])
+                           secrets[1], bool(skip_page))
     return Verification(**json.loads(found))

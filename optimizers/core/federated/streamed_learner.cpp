@@ -7,13 +7,14 @@ namespace starling::optimizers {
 proposal streamed_learner::propose(messages::round_number round) {
   work_ahead();
   owed_ = round;
-  if (!o_.overlap) work_ahead();
+  const bool overlaps = o_.overlap && round != o_.flushed;
+  if (!overlaps) work_ahead();
   told_ = inner_->parameters();
   return {.parameters = told_,
           .base = joint_,
           .samples = o_.samples,
           .score = score_,
-          .withheld = failed_ && !o_.overlap};
+          .withheld = failed_ && !overlaps};
 }
 
 void streamed_learner::work_ahead() {

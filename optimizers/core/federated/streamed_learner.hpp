@@ -19,6 +19,7 @@ class streamed_learner final : public wrapping_strategy<> {
     bool overlap = false;
     messages::sample_count samples{};  ///< That the member owns.
     bool asks_for_samples = false;     ///< Only its proposals say how many they are.
+    messages::round_number flushed{};  ///< The round that does not overlap; 0: none.
   };
   streamed_learner(std::unique_ptr<strategy> inner, const options& o)
       : wrapping_strategy(std::move(inner)), o_(o), joint_(inner_->parameters()), told_(joint_) {}

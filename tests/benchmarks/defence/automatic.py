@@ -31,6 +31,10 @@ GRIDS = {
         {"name": "inner_product, scale 1", "attack": "inner_product", "scale": 1},
         *rows("backdoor")]),
     "quorum": ("auto", [{"name": "drop, with a quorum of n - f", "attack": "drop"}]),
+    "threat": ("covariance_filter", [  # what `threat: backdoor` selects
+        {"name": "threat: backdoor; backdoor", "attack": "backdoor"},
+        {"name": "threat: backdoor; inner_product, scale 1", "attack": "inner_product",
+         "scale": 1}]),
     "optimal": ("auto", rows("optimal_inner_product optimal_a_little_is_enough")),
 }
 
@@ -76,6 +80,8 @@ def print_table(folder, steps):
     lines = [(attack["name"], attack["name"], "accuracy")
              for _, attacks in GRIDS.values() for attack in attacks]
     lines.append(("the backdoor's success rate", "backdoor", "backdoor_success"))
+    lines.append(("threat: backdoor; its success rate", "threat: backdoor; backdoor",
+                  "backdoor_success"))
     for title, attack, key in lines:
         figures = [summary([cell for cell in cells if cell["attack"] == attack], key)
                    for cells in columns]

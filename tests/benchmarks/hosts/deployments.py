@@ -87,7 +87,7 @@ def start(places, topology, swarm, more="", root_only=False):
     for name in fleet.names:
         fleet.flags[name] = [*authority.vouch(name), "--report", name]
     fleet.write(f"swarm: {{nodes: {len(places)}}}\ntopology: {{kind: {topology}}}\n{swarm}\n"
-                f"hosts:\n{more}")
+                f"exchange: {{send_ahead: {str(topology == 'star').lower()}}}\nhosts:\n{more}")
     fleet.start()
     return fleet
 

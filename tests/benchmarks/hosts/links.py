@@ -66,6 +66,7 @@ def measure(program, topology, width, links, folder):
     authority = hosts.Authority(folder, "ca")
     swarm = (f"swarm: {{nodes: {len(links)}}}\ntopology: {{kind: {topology}}}\nrounds: {{max: 4}}\n"
              f"model: {{layers: [64, {width}, {width}, 10]}}\ndata: {{samples: 100, side: 8}}\n"
+             f"exchange: {{send_ahead: {str(topology == 'star').lower()}}}\n"
              "strategy: {batch: 1, local_steps: 1, learning_rate: 0.001}\nhosts:\n")
     running = []
     for i, name in enumerate(fleet.names):

@@ -20,7 +20,8 @@ bool is_later(const deploy::key& one) {
   return one.section == "script" || one.section == "split" ||
          has_word(
              "data.name data.where rounds.monitor rounds.monitor_mode strategy.personal "
-             "secure_aggregation.wide_statistics",
+             "secure_aggregation.wide_statistics rounds.work_max aggregation.threat "
+             "aggregation.derive_radius exchange.flush exchange.send_ahead hosts.through_root",
              one.path);
 }
 

@@ -63,6 +63,25 @@ TEST_CASE("training: a checkpoint is written, sealed or not, and gone on from to
   CHECK(key_of_refusal(learn().checkpoint(here / "no" / "state")) == "checkpoint.path");
 }
 
+TEST_CASE("training: a checkpoint holds the rule that the program has set") {
+  const support::scratch_folder folder;
+  const auto changed = [](training run) {
+    const aggregation_options next{
+        .before = {before::clipping},
+        .norm_max = 0.07,
+        .rule = rule::centered_clipping{.radius = 0.01, .iterations = 2}};
+    return run
+        .on_round([next, control = run.control()](const round_report& round) {
+          if (round.round == 1) CHECK(control->change(next, 5).value() == 5);
+        })
+        .run();
+  };
+  const auto whole = changed(learn().max_rounds(8));
+  changed(learn().max_rounds(6).checkpoint(folder.path() / "state"));
+  CHECK(learn().max_rounds(8).resume(folder.path() / "state").run().model_hash == whole.model_hash);
+  CHECK(learn().max_rounds(8).run().model_hash != whole.model_hash);
+}
+
 TEST_CASE("training: a run goes on to the bit beside what rules and reputations remember") {
   const support::scratch_folder folder;
   const auto& here = folder.path();

@@ -227,13 +227,13 @@ def test_evaluate_repeats_the_return_of_a_run_and_takes_overrides(tmp_path):
 
 
 @pytest.mark.parametrize("other", ["FrozenLake-v1", "FrozenLake8x8-v1"])
-def test_hosts_warn_if_their_functions_create_different_environments(other, tmp_path):
+def test_hosts_reject_functions_that_create_different_environments(other, tmp_path):
     listed = [{"name": name, "address": f"127.0.0.1:{port}", "nodes": 1,
                "peer": calls.make_key(tmp_path / f"{name}.key")}
               for name, port in zip("ab", free_ports(2))]
     (tmp_path / "swarm.yaml").write_text(json.dumps({
         "swarm": {"nodes": 2}, "topology": {"kind": "mesh"}, "strategy": {"kind": "sarsa"},
-        "rounds": {"max": 1, "deadline": "2s"}, "hosts": {"list": listed}}))
+        "rounds": {"max": 1, "deadline": "2s"}, "hosts": {"list": listed, "start_within": "15s"}}))
     script = ("import gymnasium, starling, sys; _, name, id = sys.argv; "
               "starling.Swarm('swarm.yaml').learn(lambda: gymnasium.make(id), host=name, "
               "key=name + '.key')")
@@ -245,7 +245,7 @@ def test_hosts_warn_if_their_functions_create_different_environments(other, tmp_
         if other == "FrozenLake-v1":
             assert process.returncode == 0 and "differs" not in errors, errors
         else:
-            assert "differs in environment" in errors
+            assert process.returncode != 0 and "the environment" in errors, errors
 
 
 @pytest.mark.parametrize("low, high", [(10, 20), (-1000, 1000), (0, 0.001)])

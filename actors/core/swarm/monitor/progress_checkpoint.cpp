@@ -3,6 +3,7 @@
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/saved_rules.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 
@@ -16,6 +17,7 @@ void progress::assemble_checkpoint(messages::round_number number) {
   saved_progress so_far{best_, in_vain_, {}};
   next.notes = plan_->checkpoint_notes;
   note_live_changes(*plan_, next);
+  note_rules(*plan_, next);
   modules().checkpoint_notes(*plan_, next.notes);
   if (agreement_) agreement_->save_into(next.notes);
   // The model lets a run go on after its sites or rows have changed. A large one is not worth it.

@@ -323,7 +323,7 @@ run_result progress::result(time_point now) const {
     r.warn(
         run_cause::weak_defence,
         "a node dropped out while the result was being returned, so the others may infer part of "
-        "its update\nhint: set exchange.shards: off, or use secure aggregation");
+        "its update\nhint: remove exchange.send_ahead");
   }
   if (c.defence_weakened && defence_warnings(*plan_).empty()) {
     r.warn(run_cause::weak_defence,

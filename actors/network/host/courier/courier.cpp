@@ -192,13 +192,14 @@ void courier::begin() {
   const bool speaks_v2 = stream_.speaks_v2();
   // Version 3 shows only with the first message, and a reconnection must not change a round's mean.
   if (const auto& presence = peer_.run->presence;
-      presence && !(speaks_v2 && presence->protocol(peer_.host) == host_protocol::v3))
+      presence && !(speaks_v2 && presence->protocol(peer_.host) >= host_protocol::v3))
     presence->set_protocol(peer_.host, speaks_v2 ? host_protocol::v2 : host_protocol::v1);
   evidence_.restart(gate_.line().greeted_at());
   dialer_.connected();
   unanswered_ = false;
   const auto& settings = peer_.settings.binding;
-  if (settings && speaks_v2) announce(settings_topic, to_lines(*settings));
+  if (settings && speaks_v2)
+    announce(settings_topic, to_lines(*settings) + to_lines({{protocol_v4_setting, "yes"}}));
   binding_ = speaks_v2 && remote_ != relay_.id ? peer_.io->channel_binding(remote_) : std::string();
   if (!binding_.empty()) announce(channel_topic, binding_);
   // A host of an earlier release may wait for this one to speak, so equal marks admit at once.
@@ -226,9 +227,14 @@ bool courier::negotiate(const messages::dispatch& what) {
   };
   const bool has_settings = is_about(settings_topic);
   if (peer_.settings.binding && (has_settings || !admitted_)) {
-    if (const auto& presence = peer_.run->presence;
-        presence && (has_settings || presence->protocol(peer_.host) == host_protocol::v3))
-      presence->set_protocol(peer_.host, has_settings ? host_protocol::v3 : host_protocol::v2);
+    const auto& presence = peer_.run->presence;
+    if (presence && has_settings) {
+      const auto theirs = settings_in(std::string(posted->content.begin(), posted->content.end()));
+      presence->set_protocol(
+          peer_.host, theirs.contains(protocol_v4_setting) ? host_protocol::v4 : host_protocol::v3);
+    } else if (presence && presence->protocol(peer_.host) >= host_protocol::v3) {
+      presence->set_protocol(peer_.host, host_protocol::v2);
+    }
     if (!gate_.accept_settings(has_settings ? posted : nullptr)) {
       reject(remote_);
       return true;

@@ -11,6 +11,8 @@ namespace starling::actors {
 
 /// The topic of the posting with which a host begins each connection: its binding settings.
 inline constexpr std::string_view settings_topic = "starling/settings/1";
+/// Among the settings of a host of that version. Earlier ones take it for a fingerprint.
+inline constexpr const char* protocol_v4_setting = "protocol 4";
 
 /// Names the keys in which two hosts differ; empty where they may train together. A key with a
 /// space, such as "starting model", is a fingerprint, and counts only if both have it.

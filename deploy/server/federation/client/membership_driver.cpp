@@ -23,7 +23,7 @@ policy:
     # heart: {datasets: [patients], allow: [statistics], approve: automatic}
   isolation: required   # of submitted code
   # retention_days: 365
-  # statistics: standard   # DataSHIELD's thresholds; the default stops many ordinary studies
+  statistics: standard   # DataSHIELD's thresholds; `default` is stricter
 )";
 
 template <class T>

@@ -59,6 +59,24 @@ TEST_CASE("election: a voter that has forgotten its vote does not revive the old
   for (const auto& host : all.hosts) CHECK(host.root() == 1);
 }
 
+TEST_CASE("election: a false confirmation does not prevent the first election") {
+  electorate all;
+  for (std::size_t i = 0; i < 4; ++i) {
+    all.hosts[i] = all.started(i);
+    all.hosts[i].hear(4, {.term = 9, .recovered = true, .confirmed = {9, 999}});
+    for (std::size_t other = 0; other < 4; ++other) {
+      if (other != i) all.hosts[i].hear_round(other, 0);
+    }
+  }
+  all.meet({0, 2, 3});
+  CHECK_FALSE(all.hosts[0].own().leads);  // the backup might hold that state
+  all.meet({0, 1, 2, 3});
+  REQUIRE(all.hosts[0].own().leads);
+  for (const std::size_t i : {0U, 1U}) all.hosts[i].hold({all.hosts[0].own().term, 1});
+  all.meet({0, 1, 2, 3});
+  CHECK(all.hosts[0].agreed() == 1);
+}
+
 TEST_CASE("election: a Byzantine voter neither deposes the root nor becomes it") {
   electorate all;
   const auto before = all.hosts[0].own();

@@ -1,0 +1,16 @@
+#pragma once
+
+#include "actors/core/plan/plan.hpp"
+
+// The note "rules" of a checkpoint: see docs/reference/checkpoint.md.
+
+namespace starling::actors {
+
+/// Records `plan::revised_rules`, and the rules that a program has set during the run.
+void note_rules(const plan& run, checkpoint& into);
+
+/// `from` is null in a new run. Throws: invalid_swarm where the note is damaged, or a rule is
+/// unknown.
+void restore_rules(plan& run, const checkpoint* from);
+
+}  // namespace starling::actors

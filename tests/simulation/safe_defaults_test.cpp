@@ -1,0 +1,114 @@
+#include <doctest/doctest.h>
+
+#include <algorithm>
+
+#include "actors/core/checkpoint/saved_rules.hpp"
+#include "actors/core/control/run_control.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "tests/simulation/written_scenario.hpp"
+
+using namespace starling;
+
+namespace {
+
+run_result result_with(const std::string& settings) {
+  return actors::run_scenario(written_scenario(settings)).results.at(0);
+}
+
+actors::prepared prepared_with(const std::string& settings) {
+  return actors::prepare(written_scenario(settings).options);
+}
+
+}  // namespace
+
+TEST_CASE("centered clipping derives its default radius, except in a run of an earlier release") {
+  const std::string attacked =
+      "topology.kind=mesh; aggregation.rule=centered_clipping; adversaries.count=1; "
+      "adversaries.scale=30";
+  const auto derived = result_with(attacked);
+  const auto fixed = result_with(attacked + "; aggregation.derive_radius=false");
+  CHECK(derived.loss < derived.per_round.at(0).loss);
+  CHECK(fixed.loss > fixed.per_round.at(0).loss);
+  CHECK(actors::run_scenario(written_scenario(attacked, {3, 4})).results.at(0).model_hash ==
+        derived.model_hash);
+  auto earlier = written_scenario(attacked);
+  earlier.tamper = [](actors::plan& run) {
+    const actors::checkpoint without_note{};
+    actors::restore_rules(run, &without_note);
+  };
+  CHECK(actors::run_scenario(earlier).results.at(0).model_hash == fixed.model_hash);
+}
+
+TEST_CASE("the threat selects the automatic defence") {
+  const std::string defended = "topology.kind=star; aggregation.rule=auto; aggregation.byzantine=1";
+  CHECK(result_with(defended).rule.starts_with("arc + covariance_filter"));
+  CHECK(result_with(defended + "; aggregation.threat=backdoor")
+            .rule.starts_with("covariance_filter"));
+}
+
+TEST_CASE("with a flush, overlap loses no training") {
+  const std::string alone = "topology.kind=star; swarm.nodes=1";
+  const auto expected = doctest::Approx(result_with(alone).loss).epsilon(1e-6);
+  CHECK(result_with(alone + "; exchange.overlap=true; exchange.flush=true").loss == expected);
+  CHECK(result_with(alone + "; exchange.overlap=true").loss != expected);
+}
+
+TEST_CASE("loss-based filtering and the figures share no example") {
+  const auto all = prepared_with("topology.kind=star").data.test;
+  const auto split = prepared_with("topology.kind=star; aggregation.by_loss.drop=1");
+  for (const float label : all->targets) {
+    const auto tested = std::ranges::count(split.data.test->targets, label);
+    const auto validated = std::ranges::count(split.validation->targets, label);
+    CHECK(tested + validated == std::ranges::count(all->targets, label));
+    CHECK(std::abs(tested - validated) <= 1);
+  }
+  for (std::size_t i = 0; i < split.validation->size(); ++i)
+    CHECK(std::ranges::search(split.data.test->inputs, split.validation->input(i)).empty());
+}
+
+TEST_CASE("f cannot grow during a run whose shard owners keep moments") {
+  for (const std::string server : {"plain", "adam"}) {
+    const auto ready = prepared_with(
+        "topology.kind=mesh; exchange.shards=on; aggregation.rule=median; aggregation.byzantine=1; "
+        "server.kind=" +
+        server);
+    run_control control;
+    control.attach(ready.run.live);
+    CHECK(control.change({.rule = rule::trimmed_mean{1}}));
+    CHECK(static_cast<bool>(control.change({.rule = rule::median{2}})) == (server == "plain"));
+  }
+}
+
+TEST_CASE("a damaged note of rules is rejected") {
+  auto ready = prepared_with("topology.kind=star");
+  for (const char* text : {"", "7", "1\n3", "1\n0 \"mean\" 0 0 2 10 0 0 0 0", "1\n3 \"nothing\" 0",
+                           "1\n3 \"mean\" 0 1e9", "1\n3 \"mean\" 0 1 9 2 10 0 0 0 0",
+                           "1\n3 \"krum\" 0 0 2 10 0 0 0 6"}) {
+    CAPTURE(text);
+    actors::checkpoint saved{};
+    saved.notes["rules"] = text;
+    CHECK_THROWS_AS(actors::restore_rules(ready.run, &saved), invalid_swarm);
+  }
+}
+
+TEST_CASE("a host that works for longer than rounds.work_max counts as silent") {
+  for (const bool is_bounded : {false, true}) {
+    auto drawn = written_scenario("topology.kind=star; rounds.max=1; faults.slow=1", {1, 6});
+    drawn.options.hosts.list[1].role = host_role::coordinator;
+    drawn.options.rounds = {.max = 1};
+    drawn.options.faults.slow_factor = 2000;  // 100 s
+    if (is_bounded) drawn.options.rounds.work_max = std::chrono::seconds(10);
+    const auto results = actors::run_scenario(drawn).results;
+    CHECK(std::ranges::find(results, "b", &run_result::host)->stopped_by ==
+          (is_bounded ? stop_reason::quorum_lost : stop_reason::rounds_done));
+  }
+}
+
+TEST_CASE("hosts that connect only to the root all sign the same model") {
+  auto drawn = written_scenario("topology.kind=star", {1, 2, 2, 2});
+  const auto expected = actors::run_scenario(drawn).results.at(0).model_hash;
+  drawn.options.hosts.through_root = true;
+  const auto results = actors::run_scenario(drawn).results;
+  REQUIRE(results.size() == 4);
+  for (const auto& one : results) CHECK(one.agreed.value().record.model_hash == expected);
+}
