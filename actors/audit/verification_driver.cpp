@@ -127,7 +127,7 @@ class directory_check {
       if (!has_problem(audit_log_file) && !has_problem(tree_heads_file)) check_log(&*listed);
     } else if (!trust_.witnesses.empty() || !trust_.witness_directories.empty()) {
       add(problem_kind::untrusted, audit_log_file,
-          "there is none for a witness to cover; name the directory of one run");
+          "there is none for a witness to cover; name the folder of one run");
     }
     for (const auto& name : listed->excluded) {
       out_.notes.push_back(messages::printable(name) + " is not covered by the manifest");

@@ -128,7 +128,7 @@ plan plan_split(swarm_options options, const plug_ins& own, const run_context& c
   const auto f = aggregation::byzantine_max(o.aggregation, pipelines);
   if (pipelines <= 2 * f) {
     throw invalid_swarm("aggregation.byzantine",
-                        "a lying stage spoils its whole pipeline, so withstanding " +
+                        "a lying stage spoils its whole pipeline, so tolerating " +
                             std::to_string(f) + " takes " + std::to_string(2 * f + 1) +
                             " pipelines: swarm.nodes " +
                             std::to_string((2 * f + 1) * o.split.parts));

@@ -92,7 +92,7 @@ void reject_split_protections(std::vector<incompatibility>& rows) {
        detection,
        {"aggregation.reputation.enabled",
         [](facts f) { return f.options.aggregation.keeps_reputations(); }}},
-      "no node sees a whole update, and honest stages pass a liar's values on",
+      "no node sees a whole update, and honest stages pass a Byzantine stage's values on",
       "use mean, median or trimmed_mean alone");
   exclude_from_split(
       rows,
@@ -104,7 +104,7 @@ void reject_split_protections(std::vector<incompatibility>& rows) {
 
 void reject_split_hosts(std::vector<incompatibility>& rows) {
   exclude_from_split(rows,
-                     {{"hosts.list with seats, gateways, other roles or hosts without nodes",
+                     {{"hosts.list with guest slots, gateways, other roles or hosts without nodes",
                        [](facts f) {
                          return std::ranges::any_of(f.options.hosts.list, [](const auto& host) {
                            return !host.is_site() || host.role != host_role::contributor ||

@@ -231,7 +231,7 @@ void add_attack(CLI::App& program, int& status) {
       ->allow_extra_args(false);
   command
       ->add_option("--out", a->out,
-                   "Output directory. Default: `FILE` with `.yaml` replaced by `.results`")
+                   "Output folder. Default: `FILE` with `.yaml` replaced by `.results`")
       ->type_name("DIR");
   command
       ->add_option("--jobs", a->jobs,
@@ -240,11 +240,10 @@ void add_attack(CLI::App& program, int& status) {
       ->type_name("N");
   auto* resume =
       command->add_flag("--resume", a->resume,
-                        "Require earlier results in the output directory and resume from them. "
+                        "Require earlier results in the output folder and resume from them. "
                         "Without this option, a new grid is started if there are none");
   command
-      ->add_flag("--restart", a->restart,
-                 "Delete the results in the output directory and start again")
+      ->add_flag("--restart", a->restart, "Delete the results in the output folder and start again")
       ->excludes(resume);
   command->add_flag("--json", a->json, "Print a summary as JSON on stdout");
   command->add_flag("--quiet", a->quiet, "Do not print progress on stderr or file names on stdout");

@@ -101,7 +101,7 @@ void gossip_options(CLI::App& command, gossip_case& c) {
 }
 
 void fedavg_options(CLI::App& command, fedavg_case& c) {
-  command.add_option("--data", c.path, "Directory with the four MNIST files")
+  command.add_option("--data", c.path, "Folder with the four MNIST files")
       ->required()
       ->type_name("DIR");
   command
@@ -120,7 +120,7 @@ void fedavg_options(CLI::App& command, fedavg_case& c) {
 }
 
 void federated_options(CLI::App& command, federated_case& c) {
-  command.add_option("--data", c.path, "Directory with the four MNIST files")
+  command.add_option("--data", c.path, "Folder with the four MNIST files")
       ->capture_default_str()
       ->type_name("DIR");
   command
@@ -229,7 +229,7 @@ void compress_options(CLI::App& command, compress_case& c) {
 void firmware_options(CLI::App& command, firmware_case& c) {
   command
       .add_option("--images", c.images,
-                  "Directory with the firmware images. Default: the output directory of "
+                  "Folder with the firmware images. Default: the output folder of "
                   "`deploy/firmware/build.sh`")
       ->type_name("DIR");
 }

@@ -173,7 +173,7 @@ void add_describe(CLI::App& program, int& status) {
   auto* command =
       program.add_subcommand("describe", "Show a model's layers and the memory that a swarm needs");
   auto a = std::make_shared<describe_arguments>();
-  command->add_option("FILE", a->file, "Swarm file, run directory or `model.safetensors`")
+  command->add_option("FILE", a->file, "Swarm file, run folder or `model.safetensors`")
       ->required()
       ->type_name("");
   add_override_flags(*command, a->overrides);

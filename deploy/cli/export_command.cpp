@@ -79,12 +79,12 @@ int write_joined(const export_arguments& a) try {
   if (!a.site.empty()) return refuse("--site: only an ONNX graph has unit factors built in");
   const std::filesystem::path folder = a.output;
   if (std::error_code unknown; is_directory(folder, unknown) && !is_empty(folder, unknown))
-    return refuse("-o: " + a.output + " holds files (accepted: a new or empty directory)");
+    return refuse("-o: " + a.output + " holds files (accepted: a new or empty folder)");
   std::vector<std::filesystem::path> paths{a.model};
   paths.insert(paths.end(), a.parts.begin(), a.parts.end());
   const optimizers::stored_model stored(paths);
   if (stored.metadata().contains("embedder_hash"))
-    return refuse(a.model + ": it needs the embedder beside it; copy its run directory");
+    return refuse(a.model + ": it needs the embedder beside it; copy its run folder");
   if (const auto why = actors::output_directory().claim(a.output); !why.empty())
     return refuse("-o: " + why);
   std::string problem;
@@ -111,7 +111,7 @@ int write_transformers(const export_arguments& a) {
   const std::filesystem::path folder = a.output;
   if (!may_export_into(folder)) {
     return refuse("-o: " + a.output +
-                  " holds other files (accepted: a new or empty directory, or an earlier export)");
+                  " holds other files (accepted: a new or empty folder, or an earlier export)");
   }
   const auto model = load_model(a.model);
   if (!model) return refuse(model.error());
@@ -136,12 +136,12 @@ void add_export(CLI::App& program, int& status) {
   auto a = std::make_shared<export_arguments>();
   command
       ->add_option("MODEL", a->model,
-                   "Run directory written by `starling run --report`, or its `model.safetensors`")
+                   "Run folder written by `starling run --report`, or its `model.safetensors`")
       ->required()
       ->type_name("");
-  command->add_option("PARTS", a->parts, "Of a split model: the other hosts' run directories")
+  command->add_option("PARTS", a->parts, "Of a split model: the other hosts' run folders")
       ->type_name("");
-  command->add_option("-o,--output", a->output, "Output file for `onnx`, otherwise a directory")
+  command->add_option("-o,--output", a->output, "Output file for `onnx`, otherwise a folder")
       ->required()
       ->type_name("OUT");
   command->add_option("--format", a->format, "Format to write")

@@ -34,7 +34,7 @@ void add_generate(CLI::App& program, int& status) {
   auto a = std::make_shared<generate_arguments>();
   command
       ->add_option("MODEL", a->model,
-                   "Run directory written by `starling run --report`, its `model.safetensors`, "
+                   "Run folder written by `starling run --report`, its `model.safetensors`, "
                    "or a Hugging Face folder of GPT-2")
       ->required()
       ->type_name("");

@@ -210,14 +210,14 @@ std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {
   auto a = std::make_shared<model_arguments>();
   command
       .add_option("MODEL", a->model,
-                  "Run directory written by `starling run --report`, its `model.safetensors`, or "
+                  "Run folder written by `starling run --report`, its `model.safetensors`, or "
                   "an `.onnx` file")
       ->required()
       ->type_name("");
   command
       .add_option("FILE", a->from.file,
                   "Input data: a table with the training columns in any order (`-` for stdin), an "
-                  "array (`.npy`, `.npz` or IDX), an image, or a directory of images")
+                  "array (`.npy`, `.npz` or IDX), an image, or a folder of images")
       ->required()
       ->type_name("");
   add_table_format_flag(command, a->sets);
@@ -242,7 +242,7 @@ void add_predict(CLI::App& program, int& status) {
   command->footer(
       "The output has one line per input row, in the same order. For classification, it gives the "
       "predicted class and the probability of each class. For regression, it gives the predicted "
-      "value in the unit used in training. MODEL can also be the JSON or the report directory of "
+      "value in the unit used in training. MODEL can also be the JSON or the report folder of "
       "`starling program run`.");
   command->callback([a, &status] { status = show_predictions(*a); });
 }

@@ -89,9 +89,8 @@ void add_node(CLI::App& program, int& status) {
                    "Address to listen on. Default: this host's address in the swarm file")
       ->type_name("HOST:PORT");
   command
-      ->add_option(
-          "--evidence", host.evidence,
-          "Save rejected updates from other hosts, with their signatures, in this directory")
+      ->add_option("--evidence", host.evidence,
+                   "Save rejected updates from other hosts, with their signatures, in this folder")
       ->type_name("DIR");
   command
       ->add_option("--outgoing", host.outgoing,
@@ -101,7 +100,7 @@ void add_node(CLI::App& program, int& status) {
   command
       ->add_option("--ledger", host.ledger,
                    "This host's privacy ledger, instead of `privacy.ledger`. With it, the host "
-                   "refuses a swarm file whose run is not private")
+                   "rejects a swarm file whose run is not private")
       ->check([](const std::string& path) { return path.empty() ? "the name is empty" : ""; })
       ->type_name("FILE");
   add_tls_flags(*command, host);

@@ -174,7 +174,7 @@ void add_config(CLI::App& program, int& status) {
 }
 
 void add_report(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand("report", "Regenerate `report.html` from a run directory");
+  auto* command = program.add_subcommand("report", "Regenerate `report.html` from a run folder");
   auto a = std::make_shared<report_arguments>();
   command->add_option("DIR", a->directory, "Run directory written by `starling run --report DIR`")
       ->required()
@@ -187,7 +187,7 @@ void add_report(CLI::App& program, int& status) {
       "Each curve in a comparison is labelled with its topology, or with its run name if "
       "topologies are the same. You can compare up to 8 runs. They must be all swarm optimization "
       "runs or all model training runs.\n"
-      "A directory whose inputs differ from its manifest is rejected.");
+      "A folder whose inputs differ from its manifest is rejected.");
   command->callback([a, &status] { status = report(*a); });
 }
 

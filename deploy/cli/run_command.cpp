@@ -223,7 +223,7 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
   command
       .add_option("--report", a.report,
                   "Write `run.json`, `rounds.csv`, `audit.jsonl`, `report.html`, the model or "
-                  "objective, an audit log and a signed manifest to this directory")
+                  "objective, an audit log and a signed manifest to this folder")
       ->type_name("DIR");
   command
       .add_option("--metrics", a.metrics,
@@ -236,10 +236,10 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
       ->type_name("FILE");
   command
       .add_option("--start-from", a.start_from,
-                  "Initialise the model from an earlier run, given as its run directory or its "
+                  "Initialise the model from an earlier run, given as its run folder or its "
                   "`model.safetensors`, or from a Hugging Face folder of GPT-2 with its tokenizer. "
                   "A script also takes a folder that Transformers or PEFT has saved. "
-                  "A search starts from the best point in the run directory")
+                  "A search starts from the best point in the run folder")
       ->type_name("MODEL");
   command
       .add_option(
@@ -250,7 +250,7 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
       ->type_name("SECONDS");
   command.add_flag("--quiet", a.quiet, "Do not print progress on stderr or the summary on stdout");
   command.add_flag("--skip-finished", a.skip_finished,
-                   "Exit immediately with status 0 if the `--report` directory or the `--resume` "
+                   "Exit immediately with status 0 if the `--report` folder or the `--resume` "
                    "checkpoint shows that this run has already finished");
   command.add_flag("--restart-if-changed", a.restart_if_changed,
                    "Start a new run if the `--resume` checkpoint has other settings, instead of "
@@ -276,7 +276,7 @@ void add_run(CLI::App& program, int& status) {
   add_rehearsal_flag(*command, a->script);
   command
       ->add_option("--key", a->signing_key,
-                   "Sign the `--report` directory with this private key file, created by `starling "
+                   "Sign the `--report` folder with this private key file, created by `starling "
                    "keygen`. Default: a one-time key")
       ->type_name("FILE");
   command->add_flag("--virtual-time", a->virtual_time,

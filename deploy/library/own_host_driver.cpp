@@ -131,7 +131,8 @@ std::optional<host_error> refuse_place(const host_flags& flags, const actors::pl
     if (!why.empty()) return host_error{{}, "hosts.list", std::move(why)};
   }
   if (!mine->is_seat() || !flags.invitation.empty()) return std::nullopt;
-  return host_error{"--as", {}, mine->name + " is a seat: `starling join` takes it with a ticket"};
+  return host_error{
+      "--as", {}, mine->name + " is a guest slot: `starling join` takes it with a ticket"};
 }
 
 /// Opens the files for what others have signed and for what goes to them, where they are wanted.

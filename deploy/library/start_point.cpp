@@ -10,7 +10,7 @@ std::vector<double> start_point_in(const std::filesystem::path& run_directory, b
   if (!earlier || earlier->result.model.empty() || (earlier->result.held_out && !takes_model)) {
     throw invalid_swarm("--start-from",
                         (earlier ? run_directory.string() + " holds no point" : earlier.error()) +
-                            " (accepted for a search: the run directory of an earlier one; "
+                            " (accepted for a search: the run folder of an earlier one; "
                             "objective.start takes the numbers)");
   }
   const auto& point = earlier->result.model;

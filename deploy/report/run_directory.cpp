@@ -127,7 +127,7 @@ write_result write_encoded_run_directory(
     error = std::make_error_code(std::errc::not_a_directory);
   }
   if (error) {
-    return failure{directory.string() + ": cannot be made a directory: " + error.message()};
+    return failure{directory.string() + ": cannot be made a folder: " + error.message()};
   }
   std::string problem;  // the first; a file that has no room may leave some for the next
   fs::remove(directory / compared_runs_file, error);
@@ -179,12 +179,12 @@ messages::result<std::vector<report_input>, std::string> read_compared(
     const std::vector<fs::path>& directories) {
   if (directories.size() >= compared_max) {
     return failure{"at most " + std::to_string(compared_max - 1) +
-                   " run directories fit beside the first"};
+                   " run folders fit beside the first"};
   }
   std::vector<report_input> out;
   for (const fs::path& directory : directories) {
     auto run = read_run_directory(directory);
-    if (!run) return failure{directory.string() + " is not a run directory: " + run.error()};
+    if (!run) return failure{directory.string() + " is not a run folder: " + run.error()};
     if (auto why = why_inputs_are_altered(directory); !why.empty()) return failure{std::move(why)};
     out.push_back(*std::move(run));
   }

@@ -327,8 +327,8 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
   if (const auto flagged = counts[static_cast<std::size_t>(messages::refusal::suspected)])
     line("suspected", grouped(flagged) + ", used all the same");
   if (late(counts) + repeated(counts) > 0) {
-    line("not needed", grouped(late(counts)) + " that came late, " + grouped(repeated(counts)) +
-                           " that came twice");
+    line("unused", grouped(late(counts)) + " that came late, " + grouped(repeated(counts)) +
+                       " that came twice");
   }
   if (result.guarantee_lost_in > 0) {
     line("guarantee", "gone since round " + grouped(result.guarantee_lost_in) +
@@ -336,7 +336,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
   }
   if (!result.adversaries.empty()) line("adversaries", listed_adversaries(result));
   // Particles follow the best claim: that the others count for little says nothing about them.
-  if (const auto who = kept_out(result); !particles && !who.empty()) line("kept out", who);
+  if (const auto who = kept_out(result); !particles && !who.empty()) line("excluded", who);
   if (result.restarts > 0) line("restarts", grouped(result.restarts));
   if (result.peak_rss_bytes > 0) line("memory", byte_size(result.peak_rss_bytes) + " at peak");
   return out + hash_lines(result, particles);

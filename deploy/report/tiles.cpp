@@ -118,7 +118,7 @@ std::string learned(const run_result& r) {
   return how_good(r) +
          tile("Loss", describe(measure::real, r.loss),
               r.host.empty() ? "on held-out data" : "on held-out data, here") +
-         tile("Examples worked", number_of(r.samples), speed(r, "samples/s"));
+         tile("Examples processed", number_of(r.samples), speed(r, "samples/s"));
 }
 
 /// Where the best point lies, as long as one can read it; else in how many dimensions.
@@ -176,7 +176,8 @@ std::string tiles(const report_input& input) {
   out += tile("Time", describe(measure::seconds, r.seconds),
               r.virtual_seconds > 0 ? describe(measure::seconds, r.virtual_seconds) + " virtual"
                                     : "wall clock");
-  out += tile("Sent", bytes(r.bytes_sent), r.host.empty() ? "as if encoded" : "to other hosts");
+  out += tile("Sent", bytes(r.bytes_sent),
+              r.host.empty() ? "encoded size, within one process" : "to other hosts");
   out += tile("Updates rejected", number_of(refused),
               number_of(accepted) + " accepted" +
                   (down_weighted > 0 ? ", " + number_of(down_weighted) + " down-weighted" : ""));

@@ -96,7 +96,7 @@ std::string verdict_text(const run_verification& found) {
     case run_status::no_manifest:
       break;
   }
-  return "no manifest: nothing can be verified, because nobody has signed this directory";
+  return "no manifest: nothing can be verified, because nobody has signed this folder";
 }
 
 }  // namespace
@@ -186,7 +186,7 @@ std::string to_text(const run_verification& found) {
                       found.status == run_status::expired;
   if (passed && !found.signer_trusted) {
     text +=
-        "Checked integrity only: anyone can sign a directory. Name the signer that you trust "
+        "Checked integrity only: anyone can sign a folder. Name the signer that you trust "
         "with --signer.\n";
   }
   return text;

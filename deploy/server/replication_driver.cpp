@@ -99,11 +99,11 @@ std::string await_copy(const std::string& address, const messages::identity_seed
       };  // once it has its answer
       return http_response{200, "{}\n"};
     } catch (const http_error& why) {
-      tell("warning: refused a copy from " + asked.session->address + ": " +
+      tell("warning: rejected a copy from " + asked.session->address + ": " +
            (why.status == 403 ? why.what() : why.reason));
       throw;
     } catch (const job_error& why) {
-      tell("warning: refused a copy from " + asked.session->address + ": " +
+      tell("warning: rejected a copy from " + asked.session->address + ": " +
            (why.fault == actors::job_fault::bad_signature ? why.what()
                                                           : std::string(to_string(why.fault))));
       throw;

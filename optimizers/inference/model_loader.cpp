@@ -106,7 +106,7 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   constexpr std::size_t header_start = 8;
   if (!file && bytes->find('{', header_start) != header_start) {
     return failure{name +
-                   ": is not a safetensors file, so it is no model (accepted: a directory that "
+                   ": is not a safetensors file, so it is no model (accepted: a folder that "
                    "--report has written, or its model.safetensors)"};
   }
   if (!file) {

@@ -417,7 +417,7 @@ objective: {kind: function, name: rastrigin, dimension: 2}
         self.call("report", "ring")
         self.assertEqual(page.read_bytes(), drawn)
         self.refused("report", "ring", "--compare", "mesh", "nowhere",
-                     says="--compare: nowhere is not a run directory: nowhere/run.json: cannot")
+                     says="--compare: nowhere is not a run folder: nowhere/run.json: cannot")
         self.refused("report", "ring", "--compare", *["mesh"] * 8, says="at most 7")
         self.call("run", "small.yaml", "--report", "learned", "--quiet")
         self.refused("report", "ring", "--compare", "learned",

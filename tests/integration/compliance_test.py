@@ -171,7 +171,7 @@ class Retention(Compliance):
         self.assertIn("its files expire at", self.call("verify", "runs/new").stdout)
         (self.folder / "runs/new/run.json").unlink()
         self.assertEqual(self.status("runs/new"), "altered")
-        self.refused("expire", "none", says="not a directory")
+        self.refused("expire", "none", says="not a folder")
 
     def test_the_stored_sample_decrypts_and_expires_to_the_stored_record(self):
         samples = self.source / "tests/actors/audit/samples"

@@ -108,7 +108,7 @@ class Views(unittest.TestCase):
         return json.loads(self.call("status", address, "--json"))["hosts"][0]["connections"]
 
     def test_provision_and_node_say_where_the_peer_ids_are(self):
-        self.assertIn("guest1 is a seat and has no folder", self.provisioned)
+        self.assertIn("guest1 is a slot and has no folder", self.provisioned)
         self.assertNotIn("--listen", self.provisioned)
         self.assertIn("the peer ids is hosts/swarm.yaml", self.provisioned)
         self.assertIn("hosts/NAME/start.sh", self.call(

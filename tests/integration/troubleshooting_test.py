@@ -185,11 +185,11 @@ class Troubleshooting(unittest.TestCase):
     def test_the_other_messages_are_in_the_source(self):
         source = source_text(self.root)
         others = set(self.messages) - set(PROVOKED) - set(PROVOKED_IN_SANDBOX)
-        self.assertIn("is refused: other_key", others)  # the page was read to its last table
+        self.assertIn("is rejected: other_key", others)  # the page was read to its last table
         for message in sorted(others):
             with self.subTest(message):
                 self.assertEqual(parts_missing_from(source, message), [])
-        self.assertEqual(parts_missing_from(source, "is refused: other_lock"), ["other_lock"])
+        self.assertEqual(parts_missing_from(source, "is rejected: other_lock"), ["other_lock"])
 
 
 if __name__ == "__main__":

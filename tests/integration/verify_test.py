@@ -192,7 +192,7 @@ class OneProcess(Verify):
         self.refused("run", "small.yaml", "--key", "own.key", says="--key: there is no report")
         self.refused("run", "small.yaml", "--key", "own.key", "--report", "run", says="own.key")
         self.assertFalse((self.folder / "run").exists())
-        self.refused("verify", "small.yaml", "--json", says="need a run directory")
+        self.refused("verify", "small.yaml", "--json", says="need a run folder")
         self.refused("verify", ".", "--witness", "b", says="not a peer id")
 
 
@@ -285,7 +285,7 @@ class ThreeHosts(Verify):
             self.assertIn("host c: its audit log has forked", fleet.log(name))
             self.assertIn(f"fork: {fleet.peers[2]}", self.call("verify", name).stdout)
             self.assertEqual(self.records(name, "witness")[0]["host"], "c")
-        self.assertIn("refuses to cosign", fleet.log("c"))
+        self.assertIn("declines to cosign", fleet.log("c"))
         self.finds(LOG, "c", *self.trust(fleet, "c"), status="untrusted")
         self.finds(LOG, "c", "--witness-dir", "a")
 

@@ -126,7 +126,7 @@ class Meaning(Cli):
                 ("predict ages.csv out", "the model comes first")):
             with self.subTest(line):
                 self.assertIn(hint, self.call(*line.split(), status=2).stderr)
-        self.assertIn("a directory that --report has written",
+        self.assertIn("a folder that --report has written",
                       self.call("verify", "small.yaml", status=1).stderr)
         self.write("ages.yaml", "model: {kind: softmax}\ndata: {kind: csv, path: ages.csv}\n")
         self.assertRegex(self.call("run", "ages.yaml", "--set", "rounds.max=2").stdout,

@@ -174,7 +174,7 @@ inline outcome run_settings(const settings& all, bool with_checkpoints) {
     // The automatic defence is chosen before the table applies, and explains its own rejections.
     const std::string_view why = e.what();
     const bool by_defence =
-        why.starts_with("withstanding") || why.starts_with("particles need no Byzantine bound");
+        why.starts_with("tolerating") || why.starts_with("particles need no Byzantine bound");
     out.what = by_defence ? outcome::kind::rejected : outcome::kind::invalid;
     out.rejection = e.what();
   }

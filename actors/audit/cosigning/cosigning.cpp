@@ -70,7 +70,7 @@ cosigning::response cosigning::receive(std::size_t host, const messages::verific
     default:
       from.as_witness.done = true;
       if (options_.origin.empty() || std::exchange(from.reported_rejection, true)) return {};
-      return {std::nullopt, "it refuses to cosign the audit log of this host"};
+      return {std::nullopt, "it declines to cosign the audit log of this host"};
   }
 }
 

@@ -62,7 +62,7 @@ std::string log_file::mark_unfinished() const {
   if (::rename((directory_ / manifest_file).c_str(), marker.c_str()) != 0 && errno != ENOENT) {
     return why(marker, "cannot be written");
   }
-  return replace_file(marker, "The run in this directory has not finished.\n");
+  return replace_file(marker, "The run in this folder has not finished.\n");
 }
 
 std::string log_file::open(std::uint64_t kept_bytes, const std::string& backup_id) {

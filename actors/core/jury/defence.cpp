@@ -57,7 +57,7 @@ void choose_defence(plan& run) {
   const auto needed = 2 * f + 1;
   if (const auto fewest = *heard.begin(); fewest < needed) {
     throw invalid_swarm("aggregation.byzantine",
-                        "withstanding " + std::to_string(f) + " takes " + std::to_string(needed) +
+                        "tolerating " + std::to_string(f) + " takes " + std::to_string(needed) +
                             " updates in every aggregation, and some may get only " +
                             std::to_string(fewest) + " (accepted: at most " +
                             std::to_string((fewest - 1) / 2) + "; or set " +

@@ -141,7 +141,7 @@ std::optional<std::string> sandbox::compile(const limits& within) {
       "compiled_task.c -o task.so -lm";
   const auto deadline = transports::now() + time_max;
   const auto folder = compiled_.emplace().path();
-  if (folder.empty()) return "no temporary directory can be created";
+  if (folder.empty()) return "no temporary folder can be created";
   // The module is untrusted, so wabt translates it in a cell and not in this process.
   start_cell("translator", "");
   const auto translated = ask(metered_, {0, time_max, within.meanwhile});

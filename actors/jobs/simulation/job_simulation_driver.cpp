@@ -198,7 +198,7 @@ job_simulation_result simulate_jobs(const job_simulation_options& options) {
   if (options.restarts == 0) return job_simulation(options, {}).run();
   const passing_folder folder;
   if (folder.path().empty()) {
-    throw std::runtime_error("no temporary directory could be created for the job store");
+    throw std::runtime_error("no temporary folder could be created for the job store");
   }
   return job_simulation(options, folder.path() / "jobs.sqlite").run();
 }

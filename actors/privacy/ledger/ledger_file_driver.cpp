@@ -85,7 +85,7 @@ ledger_file::outcome change_ledger_at(const std::filesystem::path& named,
     }
   }
   if (!create_ledger_directory(path.parent_path())) {
-    return ledger_system_error("cannot create the directory of the privacy ledger");
+    return ledger_system_error("cannot create the folder of the privacy ledger");
   }
   const std::string lock_path = path.string() + ".lock";
   const descriptor lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0666));

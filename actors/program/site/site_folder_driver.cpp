@@ -50,7 +50,7 @@ fs::path approval_folder::run_path(const approval& valid, std::uint64_t run) con
 std::string approval_folder::write(const fs::path& file, std::string_view bytes) const {
   std::error_code error;
   fs::create_directories(path_, error);
-  if (error) return path_.string() + ": cannot be made a directory: " + error.message();
+  if (error) return path_.string() + ": cannot be made a folder: " + error.message();
   return actors::pending_file(file).replace_with(bytes);
 }
 

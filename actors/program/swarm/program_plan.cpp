@@ -31,10 +31,11 @@ std::vector<planned_site> sites_of_hosts(const swarm_options& options, const dat
     const bool plain_role =
         host.role == host_role::contributor || host.role == host_role::coordinator;
     if (host.nodes > 1 || host.is_seat() || !host.gateway.empty() || !plain_role) {
-      throw invalid_swarm("hosts.list",
-                          host.name +
-                              ": in a federated program a host is a contributor or the "
-                              "coordinator, has 0 or 1 nodes, is not a seat and has no gateway");
+      throw invalid_swarm(
+          "hosts.list",
+          host.name +
+              ": in a federated program a host is a contributor or the "
+              "coordinator, has 0 or 1 nodes, is not a guest slot and has no gateway");
     }
     require_only_factors(host.columns, "hosts.list");
     if (host.nodes == 0) continue;

@@ -156,7 +156,7 @@ void add_up(CLI::App& program, int& status) {
       "Start the hosts. Without this option, the command only prints its plan (a dry run)");
   command
       ->add_option("--report", a->output,
-                   "Collect the hosts' reports and logs in this directory. Default: `runs/NAME` "
+                   "Collect the hosts' reports and logs in this folder. Default: `runs/NAME` "
                    "for the fleet file `NAME.yaml`")
       ->type_name("DIR");
   command
@@ -168,7 +168,7 @@ void add_up(CLI::App& program, int& status) {
   command
       ->add_option("--services", a->services,
                    "Write systemd units, Kubernetes manifests and a Containerfile to this new "
-                   "directory instead of starting the hosts")
+                   "folder instead of starting the hosts")
       ->excludes("--yes")
       ->type_name("DIR");
   command->add_option("--image", a->image, "Container image to use in the Kubernetes manifests")

@@ -38,7 +38,7 @@ messages::result<messages::peer_id, std::string> peer_of(const ban_arguments& a,
     for (const auto what : {event::joined, event::invited}) {
       if (const auto guest = actors::guest_log(list).last(what, a.who)) return *guest;
     }
-    return messages::failure{"no guest is known here to have taken the seat " + a.who +
+    return messages::failure{"no guest is known here to have taken the slot " + a.who +
                              " (accepted: the peer id that `starling invite` printed)"};
   }
   const auto& digits = named == hosts.end() ? a.who : named->peer;

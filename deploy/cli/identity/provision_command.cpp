@@ -177,7 +177,7 @@ void tell(const fleet& f, const provision_wishes& wishes,
   }
   for (const auto& host : f.swarm.hosts.list) {
     if (host.is_seat()) {
-      std::cout << host.name << " is a seat and has no folder: its guest needs a ticket from"
+      std::cout << host.name << " is a slot and has no folder: its guest needs a ticket from"
                 << " `starling invite swarm.yaml --key node.key`, run in the inviter's folder.\n";
     } else if (host.address.empty()) {
       std::cout << host.name << " has no address: start.sh needs --listen HOST:PORT.\n";
@@ -247,9 +247,7 @@ void add_provision(CLI::App& program, int& status) {
   command->add_option("FILE", a->file, "Swarm file with `hosts.list`, or a fleet file")
       ->required()
       ->type_name("");
-  command
-      ->add_option("-o,--output", a->output,
-                   "Output directory, which gets one subdirectory per host")
+  command->add_option("-o,--output", a->output, "Output folder, which gets one subfolder per host")
       ->capture_default_str()
       ->type_name("DIR");
   command
@@ -258,7 +256,7 @@ void add_provision(CLI::App& program, int& status) {
                    "and none are created for them, now or in later calls")
       ->type_name("FILE");
   command->add_flag("--archive", a->archive,
-                    "Also write each host's directory as a `.tar.gz` archive");
+                    "Also write each host's folder as a `.tar.gz` archive");
   command->add_flag("--tls", a->tls,
                     "Create certificates even if they are not required, for example when all hosts "
                     "are on this machine");

@@ -21,14 +21,13 @@ struct request_arguments {
 
 int write_request(const request_arguments& a) {
   if (const auto why = why_invalid_host_name(a.name); !why.empty()) return refuse(why);
-  if (a.output && a.output->empty()) return refuse("--output: the directory has no name");
+  if (a.output && a.output->empty()) return refuse("--output: the folder has no name");
   const auto made = create_site_keys(a.name, a.output.value_or(a.name));
   if (!made) return refuse(made.error(), exit_failed);
   for (const auto& file : made->created) std::cout << "Created " << file.string() << ".\n";
   for (const auto& file : made->kept) std::cout << "Kept " << file.string() << ".\n";
   if (!made->kept.empty()) {
-    std::cout
-        << "If a kept key came from another machine, create new keys in an empty directory.\n";
+    std::cout << "If a kept key came from another machine, create new keys in an empty folder.\n";
   }
   std::cout << "\nrequest      " << made->request_file.string() << "\npeer id      "
             << messages::to_hex(made->request.peer.bytes()) << "\nfingerprint  "
@@ -51,11 +50,11 @@ void add_request(CLI::App& program, int& status) {
       ->type_name("");
   command
       ->add_option("-o,--output", a->output,
-                   "Directory for the keys and the request. Default: the name of the host")
+                   "Folder for the keys and the request. Default: the name of the host")
       ->type_name("DIR");
   command->footer(
       "Send only `NAME.csr` to the organiser, who passes it to `starling provision --request`. Put "
-      "the files that come back into the same directory, and run `start.sh`. Existing keys are "
+      "the files that come back into the same folder, and run `start.sh`. Existing keys are "
       "never overwritten, so running the command again prints the same fingerprint.");
   command->callback([a, &status] { status = write_request(*a); });
 }

@@ -72,14 +72,14 @@ int verify_path(const verify_arguments& a) {
   }
   if (a.json || !a.witnesses.empty() || !a.witness_directories.empty()) {
     return refuse(a.path +
-                  " is not a directory; --json, --witness and --witness-dir need a run directory");
+                  " is not a folder; --json, --witness and --witness-dir need a run folder");
   }
   if (!a.key.empty() || !a.passphrase.empty()) {
-    return refuse(a.path + " is not a directory; --key and --passphrase need a run directory");
+    return refuse(a.path + " is not a folder; --key and --passphrase need a run folder");
   }
   const auto& verify_job = module_commands().verify_job_result;
   if (!verify_job)
-    return refuse(a.path + " is not a run directory; to verify a job result, " +
+    return refuse(a.path + " is not a run folder; to verify a job result, " +
                   verify_job.why_missing());
   verify_job(a.path, a.signer);
   return exit_success;
@@ -89,11 +89,11 @@ int verify_path(const verify_arguments& a) {
 
 void add_verify(CLI::App& program, int& status) {
   auto* command = program.add_subcommand(
-      "verify", "Verify a run directory, a site's record or a job result offline");
+      "verify", "Verify a run folder, a site's record or a job result offline");
   auto a = std::make_shared<verify_arguments>();
   command
       ->add_option("FILE", a->path,
-                   "A directory written by `--report`, a site's folder, a file with the output of "
+                   "A folder written by `--report`, a site's folder, a file with the output of "
                    "`starling job "
                    "status`, or `-` for such a file on stdin")
       ->required()
@@ -115,15 +115,15 @@ void add_verify(CLI::App& program, int& status) {
       ->type_name("PEER");
   command
       ->add_option("--witness-dir", a->witness_directories,
-                   "Run directory of another host that you trust. The audit log must be the one "
+                   "Run folder of another host that you trust. The audit log must be the one "
                    "that this host has cosigned. For a site's record, a fetched result")
       ->allow_extra_args(false)
       ->type_name("DIR");
   add_decryption_flags(*command, a->key, a->passphrase);
-  command->add_flag("--json", a->json, "Print the findings about a run directory as JSON");
+  command->add_flag("--json", a->json, "Print the findings about a run folder as JSON");
   command->footer(
       "The exit status is 0 for an intact run. It is 1 if a file was changed, added or removed, a "
-      "required signature is missing, the run is unfinished or has expired, or the directory has "
+      "required signature is missing, the run is unfinished or has expired, or the folder has "
       "no manifest.");
   command->callback([a, &status] { status = verify_path(*a); });
 }

@@ -29,7 +29,7 @@ void require_uploadable(const local_input& input) {
   if (input.found == local_input::state::missing) reject("no such file");
   if (!actors::is_inner_path(upload_name(input))) {
     reject(
-        "only files inside the working directory are uploaded; submit from a directory that "
+        "only files inside the working directory are uploaded; submit from a folder that "
         "contains it, and name it by a relative path");
   }
   std::error_code unknown;

@@ -81,8 +81,7 @@ void print_result(job_arguments& a, job_client& client) {
 void check_command(const job& what) {
   for (const auto& word : what.command) {
     if (what.command[0] != "evaluate" && (word == "--report" || word.starts_with("--report=")))
-      throw CLI::ValidationError("--report",
-                                 "put it before `--`, where it names a local directory");
+      throw CLI::ValidationError("--report", "put it before `--`, where it names a local folder");
   }
   const job defaults;
   if (what.memory_mb != defaults.memory_mb || what.instructions != defaults.instructions)
@@ -133,7 +132,7 @@ void add_submit_flags(CLI::App& command, job_arguments& a) {
       .add_option("--input-hash", a.what.input_hash,
                   "Hash of an input uploaded with `starling job put`")
       ->type_name("HASH");
-  command.add_option("--file", a.files, "Additional file or directory to upload for `COMMAND`")
+  command.add_option("--file", a.files, "Additional file or folder to upload for `COMMAND`")
       ->allow_extra_args(false)
       ->type_name("FILE");
   command
@@ -187,9 +186,8 @@ void add_job(CLI::App& program, int& status) {
       add("result", "Wait for a job, verify its receipts and print its result", print_result));
   for (auto* command : {submit, result})
     command
-        ->add_option(
-            "--report", all->folder,
-            "Directory for the output files of a job that runs a command. Default: `runs/ID`")
+        ->add_option("--report", all->folder,
+                     "Folder for the output files of a job that runs a command. Default: `runs/ID`")
         ->type_name("DIR");
   about(add("cancel", "Cancel a job, or delete a finished job",
             [](auto& a, auto& client) { std::cout << client.cancel(a.subject).status << '\n'; }));
@@ -215,7 +213,7 @@ void verify_job_result(const std::string& file, const std::string& trusted_signe
   if (const auto first = bytes.find_first_not_of(" \t\r\n\xEF\xBB\xBF");
       first == bytes.npos || bytes[first] != '{') {
     throw std::runtime_error(file +
-                             " is not a result (accepted: a directory that --report has written, "
+                             " is not a result (accepted: a folder that --report has written, "
                              "or the JSON of `starling job status`)");
   }
   const auto result = parse_object(bytes);

@@ -184,7 +184,7 @@ int serve(serve_arguments& a) try {
 void add_queue_flags(CLI::App& command, serve_arguments& a) {
   command
       .add_option("--state", a.state,
-                  "Directory for the job queue, the server's key, its bans and the last training "
+                  "Folder for the job queue, the server's key, its bans and the last training "
                   "run. Servers on the same machine can share it")
       ->capture_default_str()
       ->type_name("DIR");

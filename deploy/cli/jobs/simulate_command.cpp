@@ -67,7 +67,8 @@ void add_job_simulate(CLI::App& jobs) {
   add_count(command, "--workers", flags->workers, "Number of workers", 1, workers_max);
   add_count(command, "--liars", flags->liars,
             "Number of those workers that agree on the same wrong results", 0, workers_max);
-  add_share("--lie-rate", flags->lie_rate, "Share of the shards that the liars falsify, 0 to 1");
+  add_share("--lie-rate", flags->lie_rate,
+            "Share of the shards that Byzantine workers falsify, 0 to 1");
   add_count(command, "--redundancy", flags->redundancy, "Number of workers that compute each shard",
             1, 9);
   add_count(command, "--input-bytes", flags->input_bytes,

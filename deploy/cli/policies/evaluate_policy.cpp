@@ -44,7 +44,7 @@ messages::result<std::string, int> evaluate_saved_policy(const policy_arguments&
   if (!trained) {
     return failure{
         refuse(given.policy +
-               ": only the run directory or model.safetensors of a reinforcement learner plays in "
+               ": only the run folder or model.safetensors of a reinforcement learner plays in "
                "an environment; give labelled data for other models and for .onnx files")};
   }
   try {

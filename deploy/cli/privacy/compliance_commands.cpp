@@ -56,7 +56,7 @@ int decrypt_run_directory(const decrypt_arguments& a, const actors::file_cipher&
   if (found.status == run_status::expired) return refuse(a.path + " has expired");
   const auto relative = fs::relative(fs::absolute(a.output), a.path);
   if (!relative.empty() && *relative.begin() != "..") {
-    return refuse("-o: " + a.output + " lies in " + a.path + "; name a directory outside it");
+    return refuse("-o: " + a.output + " lies in " + a.path + "; name a folder outside it");
   }
   const bool is_new = !fs::exists(a.output);
   actors::output_directory output;
@@ -112,7 +112,7 @@ std::string expiry_text(const actors::expiry_outcome& done, bool dry_run) {
 int expire_directories(const expire_arguments& a) {
   for (const auto& root : a.directories) {
     std::error_code unknown;
-    if (!std::filesystem::is_directory(root, unknown)) return refuse(root + " is not a directory");
+    if (!std::filesystem::is_directory(root, unknown)) return refuse(root + " is not a folder");
   }
   const auto now =
       std::chrono::time_point_cast<std::chrono::microseconds>(std::chrono::system_clock::now());
@@ -126,7 +126,7 @@ int expire_directories(const expire_arguments& a) {
       continue;
     const auto found = actors::find_run_directories(root);
     std::ranges::for_each(found.problems, complain);
-    if (found.directories.empty()) std::cout << root << ": no run directory\n";
+    if (found.directories.empty()) std::cout << root << ": no run folder\n";
     for (const auto& directory : found.directories) {
       const auto done = expire_run(directory, now, a.dry_run);
       std::cout << messages::printable(directory.string()) << ": " << expiry_text(done, a.dry_run)
@@ -141,22 +141,22 @@ int expire_directories(const expire_arguments& a) {
 
 void add_decrypt(CLI::App& program, int& status) {
   auto* command =
-      program.add_subcommand("decrypt", "Decrypt the directory or a file of an encrypted run");
+      program.add_subcommand("decrypt", "Decrypt the folder or a file of an encrypted run");
   auto a = std::make_shared<decrypt_arguments>();
   command
       ->add_option("FILE", a->path,
-                   "A run directory, or one file that a run with `compliance.encrypt` has written")
+                   "A run folder, or one file that a run with `compliance.encrypt` has written")
       ->required()
       ->type_name("");
   add_decryption_flags(*command, a->key, a->passphrase);
   command
       ->add_option("-o,--output", a->output,
-                   "For a directory, a new or empty directory. For a file, a file or `/dev/stdout`")
+                   "For a folder, a new or empty folder. For a file, a file or `/dev/stdout`")
       ->required()
       ->type_name("OUT");
   command->footer(
       "Only its owner can read the output. It is not signed, and does not expire. The exit status "
-      "is 1 if the directory does not verify or a file is damaged; the other files are written.");
+      "is 1 if the folder does not verify or a file is damaged; the other files are written.");
   command->callback([a, &status] { status = decrypt_path(*a); });
 }
 
@@ -164,9 +164,7 @@ void add_expire(CLI::App& program, int& status) {
   auto* command =
       program.add_subcommand("expire", "Delete the files of runs whose retention has passed");
   auto a = std::make_shared<expire_arguments>();
-  command
-      ->add_option("DIR", a->directories,
-                   "Run directories, or directories that are searched for them")
+  command->add_option("DIR", a->directories, "Run folders, or folders that are searched for them")
       ->required()
       ->type_name("");
   command->add_flag("--dry-run", a->dry_run, "Print what would be deleted, and delete nothing");

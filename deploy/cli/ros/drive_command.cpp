@@ -184,7 +184,7 @@ void add_ros_drive(CLI::App& parent) {
   auto& command =
       *parent.add_subcommand("drive", "Drive a robot to its goals with a trained policy");
   const auto flags = std::make_shared<drive_flags>();
-  command.add_option("MODEL", flags->model, "Run directory, `model.safetensors` or `.onnx` file")
+  command.add_option("MODEL", flags->model, "Run folder, `model.safetensors` or `.onnx` file")
       ->required()
       ->type_name("");
   const auto add = [&command](const char* name, auto& into, const char* type, const char* what) {

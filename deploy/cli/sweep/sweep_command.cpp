@@ -245,13 +245,12 @@ void add_sweep(CLI::App& program, int& status) {
       ->check(offered(override_words()));
   add_override_flags(*command, a->overrides);
   command
-      ->add_option(
-          "--report", a->report,
-          "Write `sweep.html`, `sweep.csv` and one run directory per run to this directory")
+      ->add_option("--report", a->report,
+                   "Write `sweep.html`, `sweep.csv` and one run folder per run to this folder")
       ->type_name("DIR");
   command
       ->add_option("--key", a->key,
-                   "Sign the `--report` directory and each run with this private key file. "
+                   "Sign the `--report` folder and each run with this private key file. "
                    "Default: one-time keys")
       ->needs("--report")
       ->type_name("FILE");

@@ -11,12 +11,12 @@ namespace {
 
 void add_data_files(std::vector<key>& all) {
   constexpr auto member = &swarm_options::data;
-  all.push_back(held_key(
-      {"data.path", set_by::file, hold::on_resume, scope::programs_too}, path(),
-      "The data file (csv, npz, text), the directory with the four IDX files (idx), or the "
-      "directory with one subdirectory per class (pictures). For one table per node, give the "
-      "directory of the tables, or a name with `{node}`, which is replaced by 0, 1, ….",
-      member, [](auto& d) -> decltype(&d.path) { return &d.path; }));
+  all.push_back(
+      held_key({"data.path", set_by::file, hold::on_resume, scope::programs_too}, path(),
+               "The data file (csv, npz, text), the folder with the four IDX files (idx), or the "
+               "folder with one subfolder per class (pictures). For one table per node, give the "
+               "folder of the tables, or a name with `{node}`, which is replaced by 0, 1, ….",
+               member, [](auto& d) -> decltype(&d.path) { return &d.path; }));
   all.back().required = true;
   all.push_back(held_key({"data.inputs", set_by::file, hold::on_resume, scope::training}, path(),
                          "An .npy array of shape n × features.", member,
@@ -139,7 +139,7 @@ void add_data(std::vector<key>& all) {
       kind<dataset::csv>{"csv", "a table: delimited text, JSON Lines or .xlsx"},
       kind<dataset::npy>{"npy", "two NumPy arrays"},
       kind<dataset::npz>{"npz", "an archive of NumPy arrays"},
-      kind<dataset::pictures>{"pictures", "PNG and JPEG images, in one directory per class"},
+      kind<dataset::pictures>{"pictures", "PNG and JPEG images, in one folder per class"},
       kind<dataset::text>{"text", "a text file, for next-token prediction"},
       kind<dataset::sentences>{
           "sentences", "a table with a text and its class in each row, for text classification"}));
@@ -153,7 +153,7 @@ void add_data(std::vector<key>& all) {
                          member, [](auto& d) -> decltype(&d.vocabulary) { return &d.vocabulary; }));
   all.push_back(held_key({"data.tokenizer", set_by::file, hold::on_resume, scope::training},
                          path(true),
-                         "A Hugging Face folder or a run directory whose tokenizer encodes the "
+                         "A Hugging Face folder or a run folder whose tokenizer encodes the "
                          "text. Default: that of `model.folder` or `--start-from`, if it has one.",
                          member, [](auto& d) -> decltype(&d.tokenizer) { return &d.tokenizer; }));
   all.push_back(held_key({"data.samples", set_by::request, hold::on_resume, scope::training},

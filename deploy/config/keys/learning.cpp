@@ -54,7 +54,7 @@ void add_model(std::vector<key>& all) {
           "a language model with the layers, weights and tokenizer of `model.folder`"}));
   all.push_back(held_key({"model.folder", set_by::file, hold::on_resume, scope::training},
                          path(true),
-                         "A Hugging Face folder of GPT-2, or the run directory of a model that was "
+                         "A Hugging Face folder of GPT-2, or the run folder of a model that was "
                          "fine-tuned from one. `--start-from` takes precedence.",
                          member, [](auto& m) -> decltype(&m.folder) { return &m.folder; }));
   all.push_back(held_key({"model.lora", set_by::request, hold::all_hosts, scope::training},
@@ -189,7 +189,7 @@ void add_work(std::vector<key>& all) {
                          command(),
                          "The training program and its arguments, such as `[python3, train.py]`. "
                          "It provides its own model and data, and is started once per node. File "
-                         "names are looked up in the directory of the swarm file.",
+                         "names are looked up in the folder of the swarm file.",
                          member, [](auto& s) -> decltype(&s.command) { return &s.command; }));
   all.back().required = true;
   all.push_back(held_key(

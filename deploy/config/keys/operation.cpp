@@ -91,7 +91,7 @@ void add_population(std::vector<key>& all) {
 void add_compliance(std::vector<key>& all) {
   all.push_back(make_key({"compliance.encrypt", set_by::file, hold::free, scope::programs_too},
                          flag(),
-                         "Encrypt the report directory, checkpoints, `--json`, `--evidence` and "
+                         "Encrypt the report folder, checkpoints, `--json`, `--evidence` and "
                          "`--outgoing`. It needs `key` or `passphrase`.",
                          [](auto& o) { return &o.compliance.encrypt; }));
   all.push_back(make_key({"compliance.key", set_by::file, hold::free, scope::programs_too},
@@ -112,7 +112,7 @@ void add_compliance(std::vector<key>& all) {
       make_key({"compliance.retention_days", set_by::file, hold::free, scope::programs_too},
                whole<std::size_t>(0, actors::retention_days_max),
                "The days after the end of a run from which `starling expire` deletes "
-               "the files in its `--report` directory. With 0, they never expire.",
+               "the files in its `--report` folder. With 0, they never expire.",
                [](auto& o) { return &o.compliance.retention_days; }));
 }
 

@@ -210,7 +210,7 @@ class provisioner {
     };
     if (fs::equivalent(copy, f_.swarm_path, missing) && text_of(copy) != f_.swarm_text &&
         std::ranges::none_of(f_.swarm.hosts.list, has_folder)) {
-      refuse_file("-o: " + copy.string() + " is an input (the swarm file); name another directory");
+      refuse_file("-o: " + copy.string() + " is an input (the swarm file); name another folder");
     }
   }
 

@@ -24,7 +24,7 @@ messages::result<messages::identity_seeds, std::string> site_host_key(
   if (site_file_exists(file)) return read_key_file(file);
   if (!site_file_exists(public_file(file))) return fresh_seeds();
   return messages::failure{file.string() + " is missing, but " + public_file(file).string() +
-                           " exists; restore the key, or create new keys in an empty directory"};
+                           " exists; restore the key, or create new keys in an empty folder"};
 }
 
 messages::result<std::string, std::string> site_tls_key(const std::filesystem::path& file) {

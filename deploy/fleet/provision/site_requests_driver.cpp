@@ -83,7 +83,7 @@ std::string why_request_conflicts(const site_request& request, const host_option
     if (!provisioned_file_exists(file)) continue;
     return request.file.string() + ": " + host.name + " already has keys on this machine (" +
            file.string() + "); move " + (output / host.name).string() +
-           " away, and make sure that the site has created new keys in an empty directory";
+           " away, and make sure that the site has created new keys in an empty folder";
   }
   return {};
 }
@@ -127,7 +127,7 @@ std::string why_key_is_shared(const site_requests& requests, const std::vector<h
       const auto [owner, is_new] = owners.emplace(key, name);
       if (is_new) continue;
       return request.file.string() + ": " + name + " has the same " + kind + " key as " +
-             owner->second + "; each host needs its own keys, created in its own directory";
+             owner->second + "; each host needs its own keys, created in its own folder";
     }
   }
   return {};

@@ -16,8 +16,8 @@ data_names whole_run::resume(actors::plug_ins& own) {
   if (std::error_code missing; is_directory(*wishes_.resume, missing)) {
     throw invalid_swarm("--resume",
                         wishes_.resume->string() +
-                            " is a directory (accepted: the file of checkpoint.path); to train on "
-                            "from the model of a run directory, use --start-from");
+                            " is a folder (accepted: the file of checkpoint.path); to train on "
+                            "from the model of a run folder, use --start-from");
   }
   auto read = checkpoints_.read(*wishes_.resume, &recorded);
   if (!read) {

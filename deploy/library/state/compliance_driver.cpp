@@ -100,7 +100,7 @@ void check_compliance(const swarm_options& options, bool has_report) {
   }
   if (!has_report && (asked.log_access || asked.retention_days > 0)) {
     throw invalid_swarm(asked.log_access ? "compliance.log_access" : "compliance.retention_days",
-                        "it is recorded in the audit log, which needs a report directory: add "
+                        "it is recorded in the audit log, which needs a report folder: add "
                         "--report DIR");
   }
   if (!asked.encrypt) return;
@@ -142,8 +142,8 @@ compliance_plan plan_compliance(const swarm_options& options, const run_outputs&
                            " -o OUT` reads them");
     if (name_in_report(outputs.report, secret)) {
       plan.warnings.push_back(secret.string() +
-                              " lies in the report directory: anyone who gets "
-                              "that directory can decrypt it");
+                              " lies in the report folder: anyone who gets "
+                              "that folder can decrypt it");
     }
   }
   if (asked.retention_days > 0) plan_retention(options, outputs, plan);

@@ -26,8 +26,9 @@ void reject_split_wishes(const swarm_options& options, const run_wishes& wishes)
     throw invalid_swarm("--background-checkpoints",
                         "the stages of a split model must all save the same rounds");
   if (wishes.host && !wishes.host->evidence.empty())
-    throw invalid_swarm("--evidence",
-                        "honest stages pass a liar's values on, so their updates prove nothing");
+    throw invalid_swarm(
+        "--evidence",
+        "honest stages pass a Byzantine stage's values on, so their updates prove nothing");
   if (options.compliance.retention_days > 0 && options.checkpoint.every > 0)
     throw invalid_swarm("compliance.retention_days",
                         "it would not delete the checkpoints of a split model's stages; remove it, "

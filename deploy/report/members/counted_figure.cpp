@@ -89,7 +89,7 @@ std::string draw_row(const row& r, const counted_run& counted, const axis& scale
                      double bars_left, double top) {
   const double base = top + bar_height;
   const std::string figure = std::isnan(r.counted)
-                                 ? (r.seat ? "seat without a guest" : "no update")
+                                 ? (r.seat ? "slot without a guest" : "no update")
                                  : fixed(100 * r.counted, r.counted < 0.0995 ? 1 : 0) + " %";
   std::string out =
       "<g class=\"" + std::string(r.liar ? "adversary" : "peer") + "\"><title>" + escaped(r.label) +
@@ -158,7 +158,7 @@ std::string counted_figure(const run_result& result, const std::set<std::string>
   std::vector<legend_entry> legend = {{"peer", "honest node"}};
   if (result.adversaries.empty()) legend.clear();
   if (!result.adversaries.empty()) legend.push_back({"adversary", "adversary"});
-  return figure_block("Who counted", sentence, legend.empty() ? "" : draw_legend(legend),
+  return figure_block("Influence by node", sentence, legend.empty() ? "" : draw_legend(legend),
                       draw(rows, result));
 }
 

@@ -36,6 +36,11 @@ std::string in_present_wording(std::string page) {
       {"honest nodes, mean", "of the final model"},
       {">honest nodes of ", ">of the model of "},
       {", mean</dd>", "</dd>"},
+      {"as if encoded", "encoded size, within one process"},
+      {"Examples worked", "Examples processed"},
+      {"Who counted", "Influence by node"},
+      {"Refused or counted for less, by reason.", "Rejected or down-weighted, by reason."},
+      {"seat without a guest", "slot without a guest"},
   };
   for (const auto& [earlier, present] : phrases) {
     std::string replaced;

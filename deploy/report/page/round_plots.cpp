@@ -80,7 +80,7 @@ constexpr reason_group down_weightings{
     is_down_weighting,        is_down_weighting};
 /// For a run without `round_report::verdicts`. Its page is verified by drawing it again.
 constexpr reason_group all_reasons{"Rejected updates",
-                                   "Refused or counted for less, by reason.",
+                                   "Rejected or down-weighted, by reason.",
                                    "Rejections by peer",
                                    "rejected",
                                    [](messages::refusal why) { return !is_unused(why); },

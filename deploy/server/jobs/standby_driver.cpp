@@ -38,7 +38,7 @@ http_response relay_request(http_request request, const leader_address& leader) 
 }  // namespace
 
 http_error no_leader_error() {
-  return {503, "unreachable", "the server that leads this state directory does not answer"};
+  return {503, "unreachable", "the server that leads this state folder does not answer"};
 }
 
 http_response forward_to_leader(const leader_lock& lock, const http_request& request,

@@ -54,10 +54,10 @@ std::string live_table(const char* title, const std::string& sentence, const web
 std::string state_legend(const std::string& states) {
   const auto has = [&](char letter) { return states.find(letter) != std::string::npos; };
   std::vector<legend_entry> entries = {{"peer", "heard"},
-                                       {"adversary", has('b') ? "kept out or banned" : "kept out"},
+                                       {"adversary", has('b') ? "excluded or banned" : "excluded"},
                                        {"gone", "no recent update"}};
   if (has('c')) entries.push_back({"connected", "connected, no update here"});
-  if (has('f')) entries.push_back({"free", "free seat"});
+  if (has('f')) entries.push_back({"free", "free guest slot"});
   return draw_legend(entries);
 }
 
@@ -90,9 +90,10 @@ std::string training_tiles(const swarm_view& view, const std::string& states) {
   const auto& all = view.known.result;
   const auto with = [&](char letter) { return grouped(std::ranges::count(states, letter)); };
   const auto seats = static_cast<std::uint64_t>(std::ranges::count(states, 'f'));
-  auto absent = states.empty() ? "" : with('k') + " kept out, " + with('g') + " without an update";
+  auto absent = states.empty() ? "" : with('k') + " excluded, " + with('g') + " without an update";
   if (states.find('b') != std::string::npos) absent += ", " + with('b') + " banned";
-  if (seats > 0) absent += "; " + with('f') + (seats == 1 ? " free seat" : " free seats");
+  if (seats > 0)
+    absent += "; " + with('f') + (seats == 1 ? " free guest slot" : " free guest slots");
   const std::string here = all.host.empty() ? "" : "on " + printable(all.host);
   const auto* last = all.per_round.empty() ? nullptr : &all.per_round.back();
   const auto privacy = last == nullptr || std::isnan(last->epsilon)

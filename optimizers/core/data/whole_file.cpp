@@ -29,7 +29,7 @@ messages::result<std::string, std::string> read_part(const std::filesystem::path
     if (error) return unreadable(error);
     const bool is_directory = std::filesystem::is_directory(path, error);
     return messages::failure{path.string() + ": cannot be read: it is " +
-                             (is_directory ? "a directory" : "a pipe or a device") +
+                             (is_directory ? "a folder" : "a pipe or a device") +
                              ", and a regular file is expected"};
   }
   const std::uintmax_t file_bytes = std::filesystem::file_size(path, error);

@@ -39,7 +39,7 @@ std::vector<std::pair<fs::path, safetensors_header>> all_parts(const std::vector
     for (const auto& file : model_files_in(path)) {
       if (std::error_code unknown; paths.size() > 1 && file != path && !exists(file, unknown))
         reject_model_file(path,
-                          "it has no part-N.safetensors (accepted: the run directories of hosts "
+                          "it has no part-N.safetensors (accepted: the run folders of hosts "
                           "that have finished)");
       auto header = header_of_part(file);
       auto& notes = header.metadata;
@@ -66,7 +66,7 @@ std::vector<std::pair<fs::path, safetensors_header>> all_parts(const std::vector
     if (next == found.end())
       reject_model_file(paths.front(),
                         "of the model's " + count + " parts, part " + std::to_string(parts.size()) +
-                            " is missing; name all hosts' run directories to `starling export`, or "
+                            " is missing; name all hosts' run folders to `starling export`, or "
                             "copy their parts into one folder");
     parts.push_back(std::move(next->second));
   }

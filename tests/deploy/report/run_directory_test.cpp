@@ -93,10 +93,10 @@ TEST_CASE("runs to compare with are read in their order; what is no run is named
   CHECK((*read)[0].result.rounds == 5);
   CHECK(read_compared({})->empty());
   CHECK(read_compared({place.path()}).error() ==
-        place.path().string() + " is not a run directory: " + (place.path() / "run.json").string() +
+        place.path().string() + " is not a run folder: " + (place.path() / "run.json").string() +
             ": cannot be read: No such file or directory");
   CHECK(read_compared(std::vector<fs::path>(8, place.path() / "a")).error() ==
-        "at most 7 run directories fit beside the first");
+        "at most 7 run folders fit beside the first");
 }
 
 TEST_CASE("a report is redrawn from run.json alone") {
@@ -126,9 +126,9 @@ TEST_CASE("a directory that cannot be made is named with its cause") {
   const support::scratch_folder place;
   std::ofstream(place.path() / "file") << "x";
   CHECK(write_run_directory(place.path() / "file", sample_run(1)).error() ==
-        (place.path() / "file").string() + ": cannot be made a directory: Not a directory");
+        (place.path() / "file").string() + ": cannot be made a folder: Not a directory");
   CHECK(write_run_directory(place.path() / "file" / "run", sample_run(1)).error() ==
-        (place.path() / "file" / "run").string() + ": cannot be made a directory: Not a directory");
+        (place.path() / "file" / "run").string() + ": cannot be made a folder: Not a directory");
 }
 
 TEST_CASE("a file that cannot be written is named, the others are there, and no part stays") {

@@ -26,9 +26,9 @@ TEST_CASE("the summary is a block of label and value") {
         "  time         3.25 s\n"
         "  sent         118 MiB\n"
         "  rejected     outvoted 6\n"
-        "  not needed   3 that came late, 0 that came twice\n"
+        "  unused       3 that came late, 0 that came twice\n"
         "  adversaries  8, 9\n"
-        "  kept out     8 and 9 (counted 2 % and 2 % of an equal share)\n"
+        "  excluded     8 and 9 (counted 2 % and 2 % of an equal share)\n"
         "  restarts     1\n"
         "  memory       64.0 MiB at peak\n"
         "  model hash   " +
@@ -51,7 +51,7 @@ TEST_CASE("a host's summary names it, and says what its accuracy and its bytes a
   CHECK(occurrences(text, "  host         south, node numbers: 1\n") == 1);
   CHECK(occurrences(text, "  accuracy     89.00 %   on this host's data\n") == 1);
   CHECK(occurrences(text, "2.00 KiB to other hosts   all messages, uncompressed: 3.00 MiB\n") == 1);
-  CHECK(occurrences(text, "kept out") == 0);
+  CHECK(occurrences(text, "excluded") == 0);
 }
 
 TEST_CASE("the summary points at an agent that lies") {
@@ -62,5 +62,5 @@ TEST_CASE("the summary points at an agent that lies") {
   CHECK(occurrences(text, "  agent        door: ") == 1);
   CHECK(occurrences(text, "  agent        shed (adversary): ") == 1);
   CHECK(occurrences(text, "  adversaries  8 (shed), 9\n") == 1);
-  CHECK(occurrences(text, "  kept out     8 (shed) and 9 ") == 1);
+  CHECK(occurrences(text, "  excluded     8 (shed) and 9 ") == 1);
 }

@@ -125,7 +125,7 @@ class Services(standing.Standing):
                        "b": ["--replicate=b.list", "--replicate-above=4"]}
         fleet.start()
         self.says(waiting[0], r"round \d+/.* accepted [1-9]")
-        self.says(waiting[1], "refused a copy from .*not signed by")
+        self.says(waiting[1], "rejected a copy from .*not signed by")
         self.assertIn("the standby is not signed by 000", fleet.log("a"))
         self.assertNotIn("copy", fleet.log("b") + waiting[2].log())
 

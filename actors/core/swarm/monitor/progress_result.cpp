@@ -294,10 +294,11 @@ void progress::describe_model(run_result& into) const {
     into.model_scope +=
         has_one_model(*plan_) ? ", as their models differed" : ", as models differ by design";
   }
-  into.model_scope += !claimed ? "; the figures are of it"
-                      : can_evaluate
-                          ? "; the final figures are of it, those of rounds of each node's own"
-                          : "; the figures are of each node's own";
+  into.model_scope +=
+      !claimed ? "; the figures describe this model"
+      : can_evaluate
+          ? "; the final figures describe this model, and those of rounds each node's own"
+          : "; the figures describe each node's own model";
 }
 
 run_result progress::outcome() const {

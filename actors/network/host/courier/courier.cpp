@@ -164,8 +164,9 @@ void courier::welcome(connection_id from, const messages::greeting& said,
   const auto now = peer_.io->wall_clock();
   const bool known = from != 0 && said.host == peer_.listed().name &&
                      (!peer_.listed().is_seat() || gate_.seat(said, remote_ != 0));
-  connection_failure failure{connection_failure::key,
-                             "is rejected: it has another name, or no ticket for a free seat"};
+  connection_failure failure{
+      connection_failure::key,
+      "is rejected: it has another name, or no ticket for a free guest slot"};
   if (!known || !gate_.line().meet(said, own, now, &failure)) {
     dialer_.note_failure(failure);
     count(peer_.totals().strangers);

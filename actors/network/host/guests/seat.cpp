@@ -47,7 +47,7 @@ std::string refuse_seat(const swarm_options& o, const host_options& host) {
     return host.name + ": a guest is a contributor with a node, and connects to all hosts";
   }
   if (&host != &o.hosts.list.back() && !(&host + 1)->is_seat()) {
-    return host.name + ": seats stand behind all other hosts, for guests connect to these";
+    return host.name + ": slots stand behind all other hosts, for guests connect to these";
   }
   return {};
 }

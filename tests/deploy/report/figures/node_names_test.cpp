@@ -50,5 +50,5 @@ TEST_CASE("the report does not show a free seat as a member that was not heard")
   CHECK(occurrences(html_report(run), ">no update</text>") == 1);
   run.configuration = "hosts: {list: [{name: north, peer: invited by south}, {name: south}]}";
   CHECK(occurrences(html_report(run), ">no update</text>") == 0);
-  CHECK(occurrences(html_report(run), ">seat without a guest</text>") == 1);
+  CHECK(occurrences(html_report(run), ">slot without a guest</text>") == 1);
 }

@@ -20,20 +20,20 @@ run_result counting(const std::vector<double>& parts, std::vector<messages::node
 
 }  // namespace
 
-TEST_CASE("adversaries that were kept out are named with how much they counted") {
+TEST_CASE("adversaries that were excluded are named with how much they counted") {
   const run_result r = counting({1.2, 1.3, 0.02, 0.034}, {{2}, {3}});
   CHECK(kept_out(r) == "2 and 3 (counted 2 % and 3 % of an equal share)");
-  CHECK(summary(r).find("  kept out     2 and 3 (counted 2 % and 3 %") != std::string::npos);
+  CHECK(summary(r).find("  excluded     2 and 3 (counted 2 % and 3 %") != std::string::npos);
 }
 
 TEST_CASE("of particles, who follow the best claim, the summary names nobody") {
   run_result r = counting({4, 0, 0, 0});
-  CHECK(summary(r).find("kept out") != std::string::npos);
+  CHECK(summary(r).find("excluded") != std::string::npos);
   r.model = messages::tensor(std::vector<double>{1, 2});
-  CHECK(summary(r).find("kept out") == std::string::npos);
+  CHECK(summary(r).find("excluded") == std::string::npos);
 }
 
-TEST_CASE("an adversary that was not kept out is named as well") {
+TEST_CASE("an adversary that was not excluded is named as well") {
   CHECK(kept_out(counting({1, 1, 1}, {{2}})) ==
         "nobody; not even adversary 2 (counted 100 % of an equal share)");
   CHECK(kept_out(counting({0, 1, 2}, {{1}, {2}})) ==
@@ -43,14 +43,14 @@ TEST_CASE("an adversary that was not kept out is named as well") {
         "2 (counted 0.4 % of an equal share); but not 1 (counted 60 % of an equal share)");
 }
 
-TEST_CASE("honest nodes that were kept out are named, whoever else was") {
+TEST_CASE("honest nodes that were excluded are named, whoever else was") {
   CHECK(kept_out(counting({2, 0, 1})) == "1 (counted 0 % of an equal share)");
   CHECK(kept_out(counting({2, 0, 0}, {{2}})) ==
         "2 (counted 0 % of an equal share); of the honest nodes 1 (counted 0 % of an equal share)");
 }
 
 TEST_CASE(
-    "who has few examples counts for little in a mean that goes by them, and is not kept out") {
+    "who has few examples counts for little in a mean that goes by them, and is not excluded") {
   auto r = counting({1.58, 1.18, 0.24});
   CHECK(kept_out(r) == "2 (counted 24 % of an equal share)");
   r.counted.mean[2].weighted = 0.024;

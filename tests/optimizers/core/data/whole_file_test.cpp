@@ -16,5 +16,5 @@ TEST_CASE("a whole file is read as it is stored, and an error names the path and
             .ends_with("/b: cannot be read: No such file or directory"));
   CHECK(read_whole(folder.path())
             .error()
-            .ends_with(": it is a directory, and a regular file is expected"));
+            .ends_with(": it is a folder, and a regular file is expected"));
 }
