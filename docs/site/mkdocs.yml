@@ -51,31 +51,37 @@ markdown_extensions:
 nav:
   - Home: README.md
   - Index: docs/README.md
+  - First steps:
+      - docs/guides/installing.md
+      - docs/guides/getting-started.md
+      - docs/guides/tutorial.md
+      - docs/guides/concepts.md
+      - docs/guides/choosing.md
+      - docs/troubleshooting.md
   - Guides:
-      - docs/guides/README.md
-      - First steps:
-          - docs/guides/installing.md
-          - docs/guides/getting-started.md
-          - docs/troubleshooting.md
       - Training:
           - docs/guides/your-data.md
           - docs/guides/networks.md
           - docs/guides/pretrained.md
           - docs/guides/tuning.md
-          - docs/guides/robustness.md
-          - docs/guides/verifying-a-run.md
-          - docs/guides/privacy.md
-          - docs/guides/secure-aggregation.md
-          - docs/guides/compliance.md
           - docs/guides/federated.md
-          - docs/guides/statistics.md
-          - docs/guides/study.md
-          - docs/guides/different-sites.md
-          - docs/guides/data-sources.md
           - docs/guides/large-models.md
           - docs/guides/split.md
           - docs/guides/optimizing.md
           - docs/guides/reinforcement.md
+      - Trust:
+          - docs/guides/robustness.md
+          - docs/guides/privacy.md
+          - docs/guides/secure-aggregation.md
+          - docs/guides/verifying-a-run.md
+          - docs/guides/compliance.md
+      - Statistics:
+          - docs/guides/statistics.md
+          - docs/guides/study.md
+          - docs/guides/different-sites.md
+          - docs/guides/data-sources.md
+          - docs/guides/program-sites.md
+          - docs/guides/programs-training.md
       - Your own code:
           - docs/guides/scripts.md
           - docs/guides/python.md
@@ -89,22 +95,21 @@ nav:
           - docs/guides/deploy.md
           - docs/guides/federation.md
           - docs/guides/projects.md
-          - docs/guides/program-sites.md
-          - docs/guides/programs-training.md
           - docs/guides/services.md
+      - Jobs and agents:
           - docs/guides/jobs.md
           - docs/guides/tasks.md
           - docs/guides/peers.md
           - docs/guides/agents.md
           - docs/guides/browser-agent.md
           - docs/guides/gun.md
-          - docs/guides/continual.md
-          - docs/guides/ros.md
+      - Devices:
           - docs/guides/firmware.md
           - docs/guides/boards.md
           - docs/guides/lorawan.md
+          - docs/guides/continual.md
+          - docs/guides/ros.md
   - Reference:
-      - docs/reference/README.md
       - General:
           - docs/reference/swarm-file.md
           - docs/reference/limits.md
@@ -115,7 +120,7 @@ nav:
           - docs/reference/embeddings.md
           - docs/reference/vector-memory.md
           - docs/reference/glossary.md
-          - docs/reference/formal-model.md
+          - docs/reference/compatibility.md
       - Programming:
           - Python API: docs/reference/python.md
           - docs/reference/cpp.md
@@ -182,67 +187,69 @@ nav:
           - docs/reference/optimizers/firefly.md
           - docs/reference/optimizers/grey_wolf.md
           - docs/reference/optimizers/ant_colony.md
-  - Benchmarks:
-      - docs/benchmarks/README.md
-      - docs/benchmarks/training.md
-      - docs/benchmarks/networks.md
-      - docs/benchmarks/large-models.md
-      - docs/benchmarks/split.md
-      - docs/benchmarks/projection.md
-      - docs/benchmarks/build.md
-      - docs/benchmarks/federated.md
-      - docs/benchmarks/programs.md
-      - docs/benchmarks/flower.md
-      - docs/benchmarks/federation.md
-      - docs/benchmarks/lora.md
-      - docs/benchmarks/pytorch.md
-      - docs/benchmarks/privacy.md
-      - docs/benchmarks/aggregation.md
-      - docs/benchmarks/attacks.md
-      - docs/benchmarks/optimizers.md
-      - docs/benchmarks/reinforcement.md
-      - docs/benchmarks/particles.md
-      - docs/benchmarks/scaling.md
-      - docs/benchmarks/link.md
-      - docs/benchmarks/compression.md
-      - docs/benchmarks/membership.md
-      - docs/benchmarks/jobs.md
-      - docs/benchmarks/knowledge.md
-      - docs/benchmarks/maze.md
-      - docs/benchmarks/firmware.md
-  - Protocols:
-      - docs/protocols/README.md
-      - docs/protocols/codec.md
-      - docs/protocols/compression.md
-      - docs/protocols/envelope.md
-      - docs/protocols/sealed-file.md
-      - docs/protocols/secure-aggregation.md
-      - docs/protocols/links.md
-      - docs/protocols/http-channels.md
-      - docs/protocols/nat.md
-      - docs/protocols/hosts.md
-      - docs/protocols/membership.md
-      - docs/protocols/vote.md
-      - docs/protocols/cosigning.md
-      - docs/protocols/agreement.md
-      - docs/protocols/failover.md
-      - docs/protocols/federation.md
-      - docs/protocols/shards.md
-      - docs/protocols/buckets.md
-      - docs/protocols/ranges.md
-      - docs/protocols/split.md
-      - docs/protocols/calls.md
-      - docs/protocols/scripts.md
-      - docs/protocols/programs.md
-      - docs/protocols/peers.md
-      - docs/protocols/knowledge.md
-      - docs/protocols/gun.md
-      - docs/protocols/jobs.md
-      - docs/protocols/radio.md
-  - Development:
-      - docs/architecture.md
-      - CONTRIBUTING.md
-      - docs/guides/fault-simulator.md
+  - Internals:
+      - Development:
+          - docs/architecture.md
+          - CONTRIBUTING.md
+          - docs/guides/fault-simulator.md
+          - docs/reference/formal-model.md
+      - Protocols:
+          - docs/protocols/README.md
+          - docs/protocols/codec.md
+          - docs/protocols/compression.md
+          - docs/protocols/envelope.md
+          - docs/protocols/sealed-file.md
+          - docs/protocols/secure-aggregation.md
+          - docs/protocols/links.md
+          - docs/protocols/http-channels.md
+          - docs/protocols/nat.md
+          - docs/protocols/hosts.md
+          - docs/protocols/membership.md
+          - docs/protocols/vote.md
+          - docs/protocols/cosigning.md
+          - docs/protocols/agreement.md
+          - docs/protocols/failover.md
+          - docs/protocols/federation.md
+          - docs/protocols/shards.md
+          - docs/protocols/buckets.md
+          - docs/protocols/ranges.md
+          - docs/protocols/split.md
+          - docs/protocols/calls.md
+          - docs/protocols/scripts.md
+          - docs/protocols/programs.md
+          - docs/protocols/peers.md
+          - docs/protocols/knowledge.md
+          - docs/protocols/gun.md
+          - docs/protocols/jobs.md
+          - docs/protocols/radio.md
+      - Benchmarks:
+          - docs/benchmarks/README.md
+          - docs/benchmarks/training.md
+          - docs/benchmarks/networks.md
+          - docs/benchmarks/large-models.md
+          - docs/benchmarks/split.md
+          - docs/benchmarks/projection.md
+          - docs/benchmarks/build.md
+          - docs/benchmarks/federated.md
+          - docs/benchmarks/programs.md
+          - docs/benchmarks/flower.md
+          - docs/benchmarks/federation.md
+          - docs/benchmarks/lora.md
+          - docs/benchmarks/pytorch.md
+          - docs/benchmarks/privacy.md
+          - docs/benchmarks/aggregation.md
+          - docs/benchmarks/attacks.md
+          - docs/benchmarks/optimizers.md
+          - docs/benchmarks/reinforcement.md
+          - docs/benchmarks/particles.md
+          - docs/benchmarks/scaling.md
+          - docs/benchmarks/link.md
+          - docs/benchmarks/compression.md
+          - docs/benchmarks/membership.md
+          - docs/benchmarks/jobs.md
+          - docs/benchmarks/knowledge.md
+          - docs/benchmarks/maze.md
+          - docs/benchmarks/firmware.md
       - Design decisions:
           - docs/decisions/README.md
           - docs/decisions/0001-virtual-time-is-the-same-actors.md

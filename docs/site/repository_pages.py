@@ -18,6 +18,8 @@ RELATIVE_LINK = re.compile(r"(?<=\]\()[^)#:\s]+(?=(#[^)\s]*)?\))")
 COPIED_SUFFIXES = {".png", ".jpg", ".svg", ".ipynb"}
 LANGUAGES = {".hpp": "cpp", ".mjs": "js", ".yml": "yaml", ".wat": "wast", ".txt": "text"}
 NOT_SEARCHED = "---\nsearch: {exclude: true}\nhide: [navigation, toc]\n---\n"
+SEARCHED_LAST = "---\nsearch: {boost: 0.1}\n---\n"
+INTERNALS = {"benchmarks", "decisions", "protocols"}
 
 
 def on_files(files: Files, config: MkDocsConfig) -> Files:
@@ -68,7 +70,8 @@ def convert(path: Path) -> tuple[str | bytes, list[Path]]:
         directory = path if path.is_dir() else path.parent
         return rewrite_links(directory_page(directory), directory)
     if path.suffix == ".md":
-        return rewrite_links(path.read_text("utf-8"), path.parent)
+        rank = SEARCHED_LAST if path.parent.name in INTERNALS else ""
+        return rewrite_links(rank + path.read_text("utf-8"), path.parent)
     if is_copied(path):
         return path.read_bytes(), []
     return source_page(path), []

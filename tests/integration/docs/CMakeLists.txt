@@ -1,4 +1,7 @@
 starling_script_test("docs: the index and the site's navigation list every page" index_test.py)
+if(TARGET starling)
+  starling_script_test("docs: the tutorial runs" tutorial_test.py $<TARGET_FILE:starling>)
+endif()
 
 set(npm ${PROJECT_BINARY_DIR}/npm-docs)
 add_test(NAME "docs: npm installs a browser driver"

@@ -11,6 +11,8 @@ PAGES = {path.relative_to(DOCS).as_posix() for path in DOCS.rglob("*.md")} - {"s
 class Index(unittest.TestCase):
     def test_the_index_links_to_every_page(self):
         linked = re.findall(r"\]\(([^)#]+)", (DOCS / "README.md").read_text("utf-8"))
+        records = (DOCS / "decisions/README.md").read_text("utf-8")
+        linked += [f"decisions/{name}" for name in re.findall(r"\]\((\d[^)#]+)", records)]
         self.assertIn("guides/getting-started.md", PAGES)
         self.assertEqual(PAGES - {"README.md", *linked}, set(), "missing from docs/README.md")
 
