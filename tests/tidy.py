@@ -106,6 +106,7 @@ def check_unit(paths, lines, known):
         # With comments, which can silence a check.
         text = subprocess.run(["clang++-14", *options, "-E", "-C", "-P", unit.name],
                               capture_output=True, check=False).stdout
+        text = text.replace(os.getcwdb(), b".")  # so that all clones share the cache
         settings = pathlib.Path(".clang-tidy").read_bytes() + repr((CHECKER, line_filter)).encode()
         passed = CACHE / hashlib.sha256(text + settings).hexdigest()
         if passed.exists():

@@ -42,11 +42,14 @@ double models_sent(const run_result& result) {
 
 TEST_CASE("a star returns the mean while the updates still arrive") {
   const auto whole = result_of_a(over_slow_links("topology.kind=star; exchange.shards=off"));
-  const auto overlapped = result_of_a(over_slow_links("topology.kind=star"));
+  const auto overlapped =
+      result_of_a(over_slow_links("topology.kind=star; exchange.send_ahead=true"));
   CHECK(overlapped.model_hash == whole.model_hash);
   CHECK(whole.per_round.at(1).seconds < 1.05 * 2 * large_bytes / 1e6);
   CHECK(overlapped.per_round.at(1).seconds < 0.65 * whole.per_round.at(1).seconds);
   CHECK(models_sent(overlapped) < 2.05);
+  const auto by_default = result_of_a(over_slow_links("topology.kind=star"));
+  CHECK(by_default.per_round.at(1).seconds > 2 * large_bytes / 1e6);  // nothing returns early
 }
 
 TEST_CASE("a star warns if it drops a node whose ranges it has begun to return") {
@@ -58,9 +61,12 @@ TEST_CASE("a star warns if it drops a node whose ranges it has begun to return")
     return std::ranges::any_of(
         root->warnings, [](const auto& one) { return one.starts_with("a node dropped out"); });
   };
+  drawn.options.exchange.send_ahead = true;
   CHECK_FALSE(warns());
   drawn.host_faults = {{fault::partition, 1, 15s, 60s}};
   CHECK(warns());
+  drawn.options.exchange = {};
+  CHECK_FALSE(warns());
 }
 
 TEST_CASE("a backup root with nodes gets each model once") {

@@ -23,6 +23,8 @@ actors::prepared prepared_with(const std::string& settings) {
 
 TEST_CASE("centered clipping derives its default radius, except in a run of an earlier release") {
   const std::string attacked =
+      "data.samples=2000; data.side=10; model.layers=[auto, auto]; strategy.local_steps=10; "
+      "strategy.learning_rate=0.3; "
       "topology.kind=mesh; aggregation.rule=centered_clipping; adversaries.count=1; "
       "adversaries.scale=30";
   const auto derived = result_with(attacked);

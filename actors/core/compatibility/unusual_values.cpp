@@ -82,6 +82,21 @@ void check_split(const Data& data, value_checks& checks) {
   }
 }
 
+void warn_of_trade_offs(const swarm_facts& facts, std::vector<std::string>& warnings) {
+  constexpr int fully_connected_max = 32;
+  const auto& o = facts.options;
+  if (o.exchange.overlap && !o.exchange.flush)
+    warnings.emplace_back(
+        "the last round's training is never sent, because of exchange.overlap; set exchange.flush "
+        "to true to send it, or to false to accept that");
+  if (facts.run.graph->aggregators() == 1 && !o.hosts.through_root &&
+      o.hosts.backup_roots.empty() && o.data_name.empty() &&
+      std::ranges::count(o.hosts.list, "", &host_options::gateway) > fully_connected_max)
+    warnings.emplace_back(
+        "connecting each pair of so many hosts may outlast hosts.start_within; set "
+        "hosts.through_root: true");
+}
+
 /// In a sparse update most coordinates are unchanged, so a rule that ranks each coordinate takes
 /// the few changes for outliers.
 bool rule_discards_sparse_changes(const swarm_facts& facts) {
@@ -158,6 +173,7 @@ std::vector<std::string> unusual_value_warnings(const swarm_facts& facts) {
     warnings.emplace_back(
         "exchange.fragments is above rounds.max, so some fragments are never exchanged");
   }
+  warn_of_trade_offs(facts, warnings);
   return warnings;
 }
 

@@ -123,16 +123,6 @@ void warn_of_rounds(warning_rows& rows) {
 }
 
 void warn_of_exchange(warning_rows& rows) {
-  const auto says_all = [](facts, conflict& found) {
-    found.reason_names_setting = true;
-    return true;
-  };
-  rows.push_back({overlap,
-                  {"exchange.flush: auto", [](facts f) { return !f.options.exchange.flush; }},
-                  "exchange.overlap never sends the last round's training; set exchange.flush to "
-                  "true to send it, or to false",
-                  {},
-                  says_all});
   rows.push_back({{"exchange.flush"},
                   {"exchange.overlap: false", [](facts f) { return !overlap.holds(f); }},
                   "every round sends its own training"});
@@ -143,21 +133,6 @@ void warn_of_exchange(warning_rows& rows) {
   rows.push_back({{"rounds.work_max"},
                   {"rounds.deadline", [](facts f) { return f.options.rounds.deadline_given; }},
                   "that deadline passes even while hosts work"});
-  rows.push_back({{"hosts.list with more than 32 hosts without a gateway",
-                   [](facts f) {
-                     return std::ranges::count(f.options.hosts.list, "", &host_options::gateway) >
-                            32;
-                   }},
-                  {"a star without hosts.through_root",
-                   [](facts f) {
-                     const auto& hosts = f.options.hosts;
-                     return f.run.graph->aggregators() == 1 && !hosts.through_root &&
-                            hosts.backup_roots.empty() && f.options.data_name.empty();
-                   }},
-                  "hosts.list has so many hosts that connecting each pair may outlast "
-                  "hosts.start_within; set hosts.through_root: true",
-                  {},
-                  says_all});
 }
 
 void warn_of_evaluation(warning_rows& rows) {

@@ -1,5 +1,6 @@
 #include "actors/network/agreement/model_transfer.hpp"
 #include "actors/core/external/work_tracker.hpp"
+#include "actors/network/host/wire/transfer_progress.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -133,6 +134,7 @@ void model_transfer::take_chunk(download& into, const agreement_message& chunk,
 
 void model_transfer::note_connection(std::size_t host, bool connected, messages::time_point now) {
   for (auto& [hash, one] : fetching_) {
+    if (one.sources.front() == host) one.awaits_root_until = {};
     if (one.sources.front() != host || (!connected && one.sources.size() > 1)) continue;
     one.asked = !connected;
     one.due = connected ? now : now + plan_->options.hosts.finish_within;
@@ -143,7 +145,8 @@ void model_transfer::wake(messages::time_point now) {
   for (auto& [hash, one] : fetching_) {
     if (now < one.due) continue;
     const bool answered = std::exchange(one.answered, false);
-    if (one.asked && !answered && any_working(*plan_)) {  // it may queue behind the last updates
+    const bool may_be_queued = any_working(*plan_) || now < one.awaits_root_until;
+    if (one.asked && !answered && may_be_queued) {  // behind the last updates
       one.due = now + plan_->options.hosts.finish_within / 2;
       continue;
     }
@@ -152,6 +155,9 @@ void model_transfer::wake(messages::time_point now) {
       one.bytes.clear();
     }
     if (one.sources.empty()) continue;
+    const bool asks_root =
+        plan_->graph->aggregators() > 0 && one.sources.front() == plan_->home->root();
+    one.awaits_root_until = asks_root && plan_->work ? now + transfer_progress::stall_max : now;
     one.due = now + plan_->options.hosts.finish_within / 2;
     outbox_.push_back(
         {one.sources.front(),

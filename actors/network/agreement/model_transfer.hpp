@@ -58,6 +58,8 @@ class model_transfer {
     bool answered = false;
     bool asked = false;
     std::vector<std::uint8_t> bytes{};
+    /// The root is trusted to answer, and only it can see a large parcel on a link that has slowed.
+    messages::time_point awaits_root_until{};
   };
 
   [[nodiscard]] std::string hash_of(const messages::tensor& model) const;

@@ -71,10 +71,11 @@ TEST_CASE("election: a false confirmation does not prevent the first election") 
   all.meet({0, 2, 3});
   CHECK_FALSE(all.hosts[0].own().leads);  // the backup might hold that state
   all.meet({0, 1, 2, 3});
-  REQUIRE(all.hosts[0].own().leads);
+  const auto& root = all.hosts[all.hosts[2].root()];
+  REQUIRE(root.own().leads);
   for (const std::size_t i : {0U, 1U}) all.hosts[i].hold({all.hosts[0].own().term, 1});
   all.meet({0, 1, 2, 3});
-  CHECK(all.hosts[0].agreed() == 1);
+  CHECK(root.agreed() == 1);
 }
 
 TEST_CASE("election: a Byzantine voter neither deposes the root nor becomes it") {

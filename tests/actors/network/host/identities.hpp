@@ -28,6 +28,7 @@ inline std::shared_ptr<const starling::actors::own_identity> who(
   terms.capabilities = {"xchacha20-poly1305"};
   terms.joined = joined;
   terms.swarm = swarm;
+  terms.salts = false;  // as hosts register
   auto said = messages::make_registration(keys, std::move(terms));
   return std::make_shared<const starling::actors::own_identity>(
       starling::actors::own_identity{std::move(keys), std::move(said)});

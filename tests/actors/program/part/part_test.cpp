@@ -176,7 +176,8 @@ TEST_CASE("a small cell stops the site before anything of its round is sent") {
   REQUIRE(effects.failure.has_value());
   CHECK(effects.failure->kind == part_failure::reason::policy);
   CHECK(effects.messages.empty());
-  CHECK(effects.failure->message == effects.failure->public_message + " (one has 4)");
+  CHECK(effects.failure->message ==
+        effects.failure->public_message + " (one has 4); the policy `standard` is less strict");
   CHECK(effects.failure->public_message.starts_with("\"large\""));
   CHECK_FALSE(run.parts[0].snapshot().has_value());
   // A sum that stays at the site is exempt.

@@ -20,7 +20,7 @@ std::map<std::string, std::string> golden() {
   std::ifstream in(support::source_folder() / "tests/messages/security/golden/envelopes.hex");
   std::map<std::string, std::string> all;
   for (std::string name, digits; in >> name >> digits;) all[name] = digits;
-  REQUIRE(all.size() == 4);
+  REQUIRE(all.size() == 5);
   return all;
 }
 

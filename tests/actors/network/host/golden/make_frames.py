@@ -10,7 +10,7 @@ import sys
 
 from blake3 import blake3
 
-sys.path.append(str(pathlib.Path(__file__).parents[3] / "messages/security/golden"))
+sys.path.append(str(pathlib.Path(__file__).parents[4] / "messages/security/golden"))
 from make import Peer, binary, counting, envelope, number, own_session, sodium, text  # noqa: E402
 
 SWARM = b"swallows"
@@ -20,8 +20,8 @@ SCALAR_A, SCALAR_B = counting(60), counting(61)  # made for the connection
 TENSOR = struct.pack("<20000f", *range(20_000))  # 80,000 bytes: it goes beside its letter
 
 
-def registration(peer, swarm):
-    fields = (peer.id, peer.verification, peer.agreement, bytes([1]), bytes([1]),
+def registration(peer, swarm, *more):
+    fields = (peer.id, peer.verification, peer.agreement, bytes([1]), bytes([1 + len(more)]), *more,
               b"xchacha20-poly1305", struct.pack("<Q", NOON), swarm)
     said = b"starling/registration/1" + b"".join(struct.pack("<I", len(f)) + f for f in fields)
     return said + peer.sign(said)
@@ -51,10 +51,10 @@ def greeting(peer, to):
     return choice_of(0, with_signature(signature))
 
 
-def introduction(peer):
+def introduction(peer, *more):
     def with_signature(signature):
-        return array(binary(registration(peer, SWARM + b"/members")), text(b"127.0.0.1:7600"),
-                     number(NOON), b"\xc3", binary(signature))
+        return array(binary(registration(peer, SWARM + b"/members", *more)),
+                     text(b"127.0.0.1:7600"), number(NOON), b"\xc3", binary(signature))
 
     signature = peer.sign(b"starling/introduction/1" + with_signature(bytes(64)))
     return b"\x01" + with_signature(signature)
@@ -106,6 +106,7 @@ def main():
         "parcel": choice(1, number(70_000), number(300), binary(b"piece"), b"\xc2"),
         "credit": choice(2, number(1 << 20)),
         "introduction": introduction(HOST_A),
+        "salting_introduction": introduction(HOST_A, b"salt"),
         "status": sealed(1, True, 1, choice(1, number(1), b"\xc3", number(9))),
         "outline": sealed(65, True, 2, outline()),
         "chunk_request": sealed(4, False, 3, choice(4, array(binary(bytes(range(32)))))),

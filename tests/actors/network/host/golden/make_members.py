@@ -77,10 +77,11 @@ def main():
     for name, message in messages.items():
         print(name, message.hex())
     swarm = SWARM + b"/members"
-    sealed = envelope(HOST_A, HOST_B, session_root(HOST_A, HOST_B, 1, swarm), suite=1, kind=2,
-                      signed=True, sequence=NOON + 1, payload=messages["ping"], swarm=swarm,
-                      now=NOON)
-    print("datagram", (b"\x02" + sealed).hex())
+    for name in "datagram", "salted":
+        sealed = envelope(HOST_A, HOST_B, session_root(HOST_A, HOST_B, 1, swarm), suite=1, kind=2,
+                          signed=True, sequence=NOON + 1, payload=messages["ping"], swarm=swarm,
+                          now=NOON, salted=name == "salted")
+        print(name, (b"\x02" + sealed).hex())
 
 
 if __name__ == "__main__":

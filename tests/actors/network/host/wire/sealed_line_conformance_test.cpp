@@ -155,7 +155,7 @@ TEST_CASE("an introduction is made to the byte as other code makes it, and taken
   const golden_hosts hosts;
   const std::array roster = {hosts.a->keys.id(), hosts.b->keys.id()};
   const actors::member_line at_a(hosts.a, roster, "127.0.0.1:7600");
-  CHECK(hex_of(at_a.introduction(true, noon)) == expected["introduction"]);
+  CHECK(hex_of(at_a.introduction(true, noon)) == expected["salting_introduction"]);
   actors::member_line at_b(hosts.b, roster, "127.0.0.1:7700");
   auto datagram = bytes_of(expected["introduction"]);
   const auto said = at_b.open(std::as_writable_bytes(std::span(datagram)), noon);

@@ -64,7 +64,7 @@ TEST_CASE("pings, requests and their answers are made to the byte as other code 
   const auto gone =
       two_members::record(all.at_b, all.id_b, "", incarnation + 1, messages::presence::left, 0);
   CHECK(bytes(messages::news{{gone}}) == expected["news"]);
-  CHECK(golden::hex_of(all.at_a.sealed(all.id_b, all.ping(), noon)) == expected["datagram"]);
+  CHECK(golden::hex_of(all.at_a.sealed(all.id_b, all.ping(), noon)) == expected["salted"]);
 }
 
 TEST_CASE("what lists are compared by is made to the byte as other code makes it") {
