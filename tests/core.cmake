@@ -1,6 +1,9 @@
 # For `tests/run.sh --core`: the unit tests that need no module, linked with the core alone.
 file(GLOB_RECURSE candidates CONFIGURE_DEPENDS messages/*_test.cpp aggregation/*_test.cpp
   optimizers/core/*_test.cpp actors/core/*_test.cpp)
+# These reach a module through a registry or another test's header.
+list(FILTER candidates EXCLUDE REGEX
+  "/(work_tracker|memory_forecast|prepare|load|class_weights)_test.cpp$")
 set(sources ${candidates})
 foreach(source IN LISTS candidates)
   file(STRINGS ${source} included REGEX "^#include \"")

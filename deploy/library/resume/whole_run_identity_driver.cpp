@@ -57,8 +57,8 @@ void whole_run::identify_run() {
     if (run.liars_tolerated({1}) == 0) return;
     tell(run_news::kind::remark,
          options_.aggregation.threat == threat::backdoor
-             ? "this defence is for backdoors, from ten nodes; attacks on the accuracy cost more "
-               "than without aggregation.threat"
+             ? "this defence stops most backdoors, but not reliably below twenty nodes; attacks on "
+               "the accuracy cost more than without aggregation.threat"
              : "this defence does not stop backdoors; for those, set aggregation.threat: backdoor");
   }
 }
