@@ -62,7 +62,6 @@ inline const std::vector<swarm_feature> swarm_features{
     {"trimmed", "aggregation.rule=trimmed_mean; aggregation.byzantine_ratio=0.34"},
     {"krum", "aggregation.rule=krum; aggregation.byzantine=1"},
     {"centered", "aggregation.rule=centered_clipping; aggregation.radius=0.002"},
-    {"derived_radius", "aggregation.rule=centered_clipping; aggregation.derive_radius=true"},
     {"foolsgold", "aggregation.rule=foolsgold"},
     {"fltrust", "aggregation.rule=fltrust; aggregation.trusted=3"},
     {"clipping", "aggregation.before=[clipping]; aggregation.norm_max=0.002"},

@@ -20,6 +20,7 @@ struct parameters {
 inline const std::vector<parameters> all_parameters{
     {"", "swarm.seed=8; swarm.nodes=5; rounds.max=7"},
     {"topology.kind=gossip", "topology.pull=true"},
+    {"aggregation.rule=centered_clipping", "aggregation.derive_radius=false"},
     {"aggregation.rule=auto; aggregation.byzantine=1", "aggregation.threat=backdoor"},
     {"topology.kind=hierarchical; swarm.nodes=9", "topology.layers=3", effect::report},
     {"topology.kind=torus; swarm.nodes=12", "topology.rows=2; topology.columns=2"},

@@ -67,6 +67,7 @@ std::string check_effect(const pair_case& one, const feature& f) {
     return std::isnan(r.loss) || r.loss == run.result.per_round.back().loss;
   };
   if (f.name == "monitor" && std::ranges::all_of(run.result.per_round, is_final)) return {};
+  if (f.name == "flush" && run.result.rounds < run.options.rounds.max) return {};  // not reached
   // Two runs of a few rounds can agree by chance, as where a rule never picks the node concerned.
   for (const char* seed : {"1", "2", "3"}) {
     auto again = with;

@@ -85,6 +85,11 @@ void check_split(const Data& data, value_checks& checks) {
 void warn_of_trade_offs(const swarm_facts& facts, std::vector<std::string>& warnings) {
   constexpr int fully_connected_max = 32;
   const auto& o = facts.options;
+  const auto* clipping = std::get_if<rule::centered_clipping>(&o.aggregation.rule);
+  if (clipping != nullptr && clipping->radius == rule::centered_clipping{}.radius &&
+      facts.run.live.terms.heard.contains(1) && o.nodes > 1)
+    warnings.emplace_back(
+        "centered_clipping cannot derive its radius from a single update; set aggregation.radius");
   if (o.exchange.overlap && !o.exchange.flush)
     warnings.emplace_back(
         "the last round's training is never sent, because of exchange.overlap; set exchange.flush "
