@@ -1,6 +1,7 @@
 // Lifting bans, and keeping them when the coordinator changes: docs/protocols/knowledge.md.
 
 #include "actors/knowledge/log/ban_record.hpp"
+#include "actors/knowledge/replica/replica.hpp"
 #include "actors/knowledge/replica/replica_state.hpp"
 #include "messages/text/printable.hpp"
 

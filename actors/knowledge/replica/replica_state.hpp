@@ -17,6 +17,7 @@
 #include "actors/knowledge/log/author_log.hpp"
 #include "actors/knowledge/patterns/pattern_view.hpp"
 #include "actors/knowledge/replica/replica_types.hpp"
+#include "messages/types/text_bytes.hpp"
 #include "messages/types/time.hpp"
 
 // The inside of a `replica`, for the sources of this folder only.
