@@ -1,3 +1,4 @@
+#include <cmath>
 #include "tests/simulation/one_number.hpp"
 #include "tests/simulation/swarms.hpp"
 

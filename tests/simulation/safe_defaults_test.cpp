@@ -64,8 +64,10 @@ TEST_CASE("loss-based filtering and the figures share no example") {
     CHECK(tested + validated == std::ranges::count(all->targets, label));
     CHECK(std::abs(tested - validated) <= 1);
   }
-  for (std::size_t i = 0; i < split.validation->size(); ++i)
-    CHECK(std::ranges::search(split.data.test->inputs, split.validation->input(i)).empty());
+  for (std::size_t i = 0; i < split.validation->size(); ++i) {
+    for (std::size_t k = 0; k < split.data.test->size(); ++k)
+      CHECK_FALSE(std::ranges::equal(split.data.test->input(k), split.validation->input(i)));
+  }
 }
 
 TEST_CASE("f cannot grow during a run whose shard owners keep moments") {
