@@ -79,7 +79,8 @@ agent_state::agent_state(const agent_options& options, bool is_coordinator)
   auto core = std::make_shared<agent_core>(std::move(setup.core), agent_clock_now());
   if (former)
     log("warning: the ticket has a new key, to which the entries of " +
-        messages::to_hex(former->id().bytes()) + " have moved; a renewal would keep the id");
+        messages::to_hex(former->id().bytes()) +
+        " have moved; unless it was banned, a renewal would keep the id");
   running_ = std::make_unique<running>(peer);
   running_->actor = spawn_agent(running_->system, running_->runtime.peer(), std::move(core),
                                 {std::bind_front(&graph_watchers::publish, watchers), log});

@@ -39,9 +39,17 @@ bool replica_state::is_lifted(const author_id& banned) const {
 }
 
 status replica_state::set_lifted(const author_id& banned, bool lifted) {
-  return lifted == is_lifted(banned)
-             ? status()
-             : write_ban_field(*this, ban_field(lifted_prefix, banned), lifted);
+  if (lifted == is_lifted(banned)) return {};
+  if (auto wrong = write_ban_field(*this, ban_field(lifted_prefix, banned), lifted)) return wrong;
+  return seal();  // like a ban, it goes out at once
+}
+
+void replica_state::note_former_lifts(const batch& stored) {
+  for (const auto& entry : stored.entries.fields) {
+    if (entry.node != former_keys_node || !entry.field.starts_with(lifted_prefix)) continue;
+    auto& latest = former_lifts[{stored.author, entry.field}];
+    latest = std::max(latest, std::pair(entry.time, entry.value == field_value(true)));
+  }
 }
 
 status replica_state::carry_bans() {
@@ -49,8 +57,9 @@ status replica_state::carry_bans() {
   std::size_t count = 0;
   for (const auto& [id, ban] : bans) {
     const auto& [kind, proof] = ban.proof;
-    if (ban.summary.shared || kind != record_kind::ban ||
-        verify_ban(proof).value().issuer == own.first)
+    if (ban.summary.shared || kind != record_kind::ban) continue;
+    const auto issuer = verify_ban(proof).value().issuer;
+    if (issuer == own.first || former_lifts[{issuer, ban_field(lifted_prefix, id)}].second)
       continue;
     if (++count > carried_bans_max) {
       warnings.try_emplace("only 1,000 bans of a former coordinator are passed on to this one");

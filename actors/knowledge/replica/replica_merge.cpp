@@ -81,7 +81,10 @@ status replica_state::accept_batch(const shared_batch& arrived, std::uint64_t so
     erase_stale_copy();
     return author_error(fault::banned, author, "is banned");
   }
-  if (auto wrong = authorise(*arrived)) return wrong;
+  if (auto wrong = authorise(*arrived)) {
+    if (loading) note_former_lifts(*arrived);
+    return wrong;
+  }
   if (const author_log* log = log_of(author)) {
     if (const batch* held = log->conflicting(*arrived)) {
       const auto held_bytes = bytes_of(*held);

@@ -113,6 +113,10 @@ struct replica_state {
   /// Writes the bans of former coordinators into the own log, for the present one.
   status carry_bans();
   status review_carried_ban(const field_entry& entry);
+  /// A former coordinator's batches are not loaded, but say which of its bans it has lifted.
+  void note_former_lifts(const batch& stored);
+  /// By author and field: the latest time and value.
+  std::map<std::pair<author_id, std::string>, std::pair<double, bool>> former_lifts;
 
   // replica_memories.cpp
   [[nodiscard]] const memory_view::vote* preferred_copy(const memory_id& id) const;

@@ -1,5 +1,6 @@
 #include "deploy/cli/agents/agent_admission_commands.hpp"
 
+#include <algorithm>
 #include <iostream>
 
 #include "actors/knowledge/agent/agent_setup_driver.hpp"
@@ -82,6 +83,13 @@ void ban_agent(const agent_admission_flags& flags) {
     std::cout << "the bans by " << flags.id << " hold here as soon as an agent brings them\n";
     return;
   }
+  const auto all = ask_coordinator(flags.coordinator, {"GET", "/api/v1/agents"});
+  const auto has_id = [&](const web_json& one) { return one.value("id", "") == flags.id; };
+  const auto lists = [&](const web_json& list) {
+    return std::any_of(list.begin(), list.end(), has_id);
+  };
+  if (!lists(all.at("agents")) && !lists(all.at("bans")))
+    std::cerr << "warning: `starling agent list` does not have this id\n";
   ask_coordinator(
       flags.coordinator,
       {"PUT", "/api/v1/agents/bans/" + flags.id, {}, as_text({{"reason", flags.reason}})});

@@ -109,6 +109,9 @@ TEST_CASE("agents bring bans to a new coordinator, which keeps them once it is t
   auto lost = agent::coordinator();
   const auto banned = agent().id();
   lost.ban(banned, "spam");
+  const auto readmitted = agent().id();
+  lost.ban(readmitted);
+  lost.lift_ban(readmitted);
   knowledge::agent_options options{.ticket = lost.invite()};
   options.folder = folder.path();
   auto me = agent::join(lost.listen("127.0.0.1:0"), options);
