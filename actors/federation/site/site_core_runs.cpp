@@ -339,6 +339,15 @@ void site_core::start(local_run& run) {
   record.attempt = order.attempt;
   run.known->earlier = record;
   run.began_again = false;
+  double recorded = 0;
+  for (const auto& earlier : self_.history.runs()) recorded += earlier.epsilon;
+  if (folder_.grants.at(run.plan.project).epsilon > 0 &&
+      folder_.ledgers[run.plan.dataset].spent > recorded + 1e-6)
+    log(site_effects::log::level::warning,
+        "the ledger of " + run.plan.dataset +
+            " has spent more epsilon than the site's record shows; "
+            "if the record was restored, lower the share of " +
+            run.plan.project + " by what it has used since");
   this->record("access", run,
                {{"by", run.plan.researcher},
                 {"dataset", run.plan.dataset},

@@ -134,7 +134,18 @@ class Projects(consortium.Consortium):
         self.assertEqual((offered["renamed"]["spent"] > 2.5, offered["other"]["spent"]), (True, 0))
         self.ends(self.submit("--data=renamed", file="private.yaml"), "denied", "privacy budget")
 
-    def test_a_changed_removed_or_added_entry_is_noticed(self):
+    def test_a_site_warns_if_its_record_has_lost_what_a_project_has_spent(self):
+        self.with_heart(epsilon=5)
+        self.ends(self.submit("--project=heart", file="private.yaml"))
+        self.assertNotIn("more epsilon", (self.folder / "north.log").read_text())
+        for site in THREE[:2]:
+            self.kill(site)
+            shutil.rmtree(self.folder / site / "record")
+            self.serve(site)
+        self.ends(self.submit("--project=heart", file="private.yaml"))
+        self.logged("north", "more epsilon than the site's record shows")
+
+def test_a_changed_removed_or_added_entry_is_noticed(self):
         self.found(THREE[:2])
         self.kill("north")
         shutil.copytree(self.folder / "north/record", self.folder / "earlier")
