@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/checkpoint/saved_rules.hpp"
+#include "actors/core/compatibility/table.hpp"
 #include "actors/core/control/run_control.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "tests/simulation/written_scenario.hpp"
@@ -83,6 +84,35 @@ TEST_CASE("f cannot grow during a run whose shard owners keep moments") {
   }
 }
 
+TEST_CASE("sending ahead warns where the root needs whole updates") {
+  const auto warns = [](const std::string& rule) {
+    const auto drawn =
+        written_scenario("topology.kind=star; exchange.send_ahead=true; aggregation.rule=" + rule);
+    const auto ready = actors::prepare(drawn.options);
+    actors::run_context context;
+    context.known = actors::run_context::stage::run;
+    context.keys_set = [&](std::string_view keys) {
+      return deploy::small_swarm_reader().keys_set(drawn.options, keys);
+    };
+    return std::ranges::any_of(
+        actors::compatibility_warnings({ready.run, {}, context}),
+        [](const std::string& text) { return text.find("send_ahead") != std::string::npos; });
+  };
+  CHECK(warns("geometric_median"));
+  CHECK_FALSE(warns("median"));
+}
+
+TEST_CASE("the note of rules that 0.4.0 writes is read whole") {
+  auto ready = prepared_with("topology.kind=star");
+  actors::checkpoint saved{};
+  saved.notes["rules"] = "1\n3 \"krum\" 0 0 2 10 0 0 0 2";
+  actors::restore_rules(ready.run, &saved);
+  CHECK(std::get<rule::krum>(ready.run.live.rules->at({3})->requested->rule).byzantine_max == 2);
+  actors::checkpoint again{};
+  actors::note_rules(ready.run, again);
+  CHECK(again.notes == saved.notes);
+}
+
 TEST_CASE("a damaged note of rules is rejected") {
   auto ready = prepared_with("topology.kind=star");
   for (const char* text : {"", "7", "1\n3", "1\n0 \"mean\" 0 0 2 10 0 0 0 0", "1\n3 \"nothing\" 0",
@@ -106,6 +136,17 @@ TEST_CASE("a host that works for longer than rounds.work_max counts as silent") 
     CHECK(std::ranges::find(results, "b", &run_result::host)->stopped_by ==
           (is_bounded ? stop_reason::quorum_lost : stop_reason::rounds_done));
   }
+}
+
+TEST_CASE("a leaf that awaits its turn does not add up the work of several rounds") {
+  auto drawn = written_scenario("topology.kind=star", {3, 1, 1, 1, 1});
+  drawn.options.rounds = {.max = 12};
+  drawn.options.rounds.sample = 0.15;
+  drawn.options.rounds.work_max = std::chrono::seconds(150);
+  drawn.options.faults.work = std::chrono::seconds(100);
+  const auto results = actors::run_scenario(drawn).results;
+  REQUIRE(results.size() == 5);
+  for (const auto& one : results) CHECK(one.stopped_by == stop_reason::rounds_done);
 }
 
 TEST_CASE("hosts that connect only to the root all sign the same model") {

@@ -10,6 +10,7 @@
 #include "actors/core/compatibility/features.hpp"
 #include "actors/core/compatibility/privacy_rejections.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "actors/exchange/ranges/range_source.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "messages/text/listed.hpp"
 #include "optimizers/core/data/load.hpp"
@@ -130,6 +131,14 @@ void warn_of_exchange(warning_rows& rows) {
       {{"exchange.send_ahead"},
        {"topology.kind other than star", [](facts f) { return f.run.graph->aggregators() != 1; }},
        "no root fetches ranges"});
+  rows.push_back({{"exchange.send_ahead"},
+                  {"a star that needs whole updates or models",
+                   [](facts f) {
+                     return f.run.graph->aggregators() == 1 &&
+                            (!combines_by_ranges(f.run, {1}) || server_step.holds(f) ||
+                             fragments.holds(f) || f.run.leaves_take_turns());
+                   }},
+                  "docs/protocols/ranges.md has the conditions"});
   rows.push_back({{"rounds.work_max"},
                   {"rounds.deadline", [](facts f) { return f.options.rounds.deadline_given; }},
                   "that deadline passes even while hosts work"});

@@ -57,7 +57,6 @@ void host_session::hear(const host_line& line) {
 void host_session::hear(const host_said& said) {
   if (plan_->program && said.what.phase == messages::host_phase::leaving)
     plan_->program->host_left(said.host);
-  if (options_.parent == said.host) claimed_.clear();  // a leaf does not close every round
   if (failover_) failover_->hear_round(said.host, said.what.round);
   note(others_.heard(said.host, said.what, io_->now()));
   carry_out(muster_.heard(said.host, said.what, io_->now()));
@@ -273,14 +272,18 @@ bool host_session::accept_activity(std::size_t host) {
   const auto now = io_->now();
   const auto limit = plan_->options.rounds.work_max;
   auto& claimed = claimed_.try_emplace(host, claimed_work{now}).first->second;
-  if (claimed.total >= limit) return false;
+  // A leaf that awaits its turn sees no round close.
+  const auto rounds = static_cast<std::int64_t>(
+      options_.parent && plan_->leaves_take_turns() ? plan_->options.rounds.max : 1);
+  const auto is_used_up = [&] { return claimed.total / rounds >= limit; };
+  if (is_used_up()) return false;
   claimed.total += std::min<messages::duration>(now - std::exchange(claimed.reported_at, now),
                                                 activity_report_lifetime(plan_->options.hosts));
-  if (claimed.total >= limit && settings_.on_news)
+  if (is_used_up() && settings_.on_news)
     settings_.on_news(options_.hosts[host],
                       "has worked on this round for rounds.work_max, and now counts as silent; "
                       "raise that key if rounds take so long");
-  return claimed.total < limit;
+  return !is_used_up();
 }
 
 void host_session::note_working(std::size_t host) {
