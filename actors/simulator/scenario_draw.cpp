@@ -187,6 +187,26 @@ void draw_hosts(swarm_options& options, messages::random_source& random) {
   }
 }
 
+/// Each has a random stream of its own, so that the rest of a seed's scenario does not depend on
+/// it.
+void draw_trade_offs(scenario& drawn) {
+  auto& o = drawn.options;
+  const auto add_if = [&](bool possible, const char* feature) {
+    const bool wanted = possible && messages::substream(drawn.seed, feature) % 3 == 0;
+    if (wanted) drawn.features.emplace_back(feature);
+    return wanted;
+  };
+  const bool star = drawn.on_hosts() && drawn.topology == "star";
+  o.exchange.send_ahead = add_if(star, "send_ahead");
+  o.hosts.through_root = add_if(star && o.hosts.backup_roots.empty() &&
+                                    std::ranges::none_of(o.hosts.list, &host_options::is_seat),
+                                "through_root");
+  if (add_if(std::holds_alternative<rule::automatic>(o.aggregation.rule) &&
+                 !o.secure_aggregation.enabled,
+             "backdoor_defence"))
+    o.aggregation.threat = threat::backdoor;
+}
+
 /// Throws: invalid_swarm, as `starling run --virtual-time` or `starling node` would.
 void check_scenario(const scenario& drawn, const settings_reader& reader) {
   const plug_ins none;
@@ -244,6 +264,7 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   if (theme.on_hosts) draw_hosts(drawn.options, random);
   draw_fault_schedule(drawn, random);
   if (theme.on_hosts) draw_deployment(drawn, random);
+  draw_trade_offs(drawn);
   // A round of an asynchronous star has one update, and the task needs as many as in other swarms.
   auto& rounds = drawn.options.rounds;
   if (theme.protocol == &easy_task_feature && drawn.topology == "star" &&
