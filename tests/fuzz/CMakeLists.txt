@@ -129,6 +129,7 @@ if(TARGET starling::deploy)  # not where the cores alone are built
   starling_fuzz(checkpoint starling::deploy)
   starling_fuzz(job starling::deploy)
   starling_fuzz(ticket starling::deploy)
+  starling_fuzz(airtime starling::deploy)
   starling_fuzz(public_message starling::deploy)
   starling_fuzz(swarm_file starling::deploy)
   starling_fuzz(grid_file starling::deploy)

@@ -6,7 +6,10 @@
 
 #include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/saved_rules.hpp"
+#include "actors/core/compatibility/swarm_facts.hpp"
 #include "actors/core/plan/plug_ins.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "deploy/library/state/checkpoint_file.hpp"
 #include "tests/fuzz/require.hpp"
 
@@ -25,6 +28,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   noted.notes[actors::live_changes_note] = bytes;
   try {
     require(actors::with_live_changes({}, noted).nodes <= 3);
+  } catch (const invalid_swarm& error) {
+    require(error.key() == "--resume");
+  }
+  noted.notes["rules"] = bytes;
+  try {
+    auto run = actors::plan_swarm({}, {}, {});
+    actors::restore_rules(run, &noted);
   } catch (const invalid_swarm& error) {
     require(error.key() == "--resume");
   }

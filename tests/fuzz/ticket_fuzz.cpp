@@ -16,6 +16,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const auto again = deploy::ticket_from_word(deploy::to_word(*read));
   require(again && again->swarm_file == read->swarm_file && again->seat == read->seat &&
-          again->permission == read->permission);
+          again->permission == read->permission && again->certificate == read->certificate);
   return 0;
 }

@@ -9,6 +9,15 @@
 using namespace starling;
 using namespace std::chrono_literals;
 
+TEST_CASE("an airtime file of 0.4.0 is read, also if the clock has gone back") {
+  const support::scratch_folder folder;
+  const auto path = folder.path() / "key.airtime";
+  std::ofstream(path) << "9000000000000000 35000000 2000000 \"east gate\"\n";
+  const deploy::airtime_file file(path, [](const std::string& text) { FAIL(text); });
+  const auto& turn = file.earlier().at(0);
+  CHECK((turn.end == 0s && turn.gateway == 35s && turn.agent == 2s));
+}
+
 TEST_CASE("the airtime of one run delays the next") {
   const support::scratch_folder folder;
   const auto path = folder.path() / "key.airtime";

@@ -34,6 +34,17 @@ TEST_CASE("a ticket is one word that a shell takes as it is, and reads back") {
   CHECK(std::ranges::equal(read->seeds.agreement.bytes(), t.seeds.agreement.bytes()));
 }
 
+TEST_CASE("a ticket of 0.4.0 is read with its certificate") {
+  const auto read =
+      deploy::ticket_from_word(
+          "starling1eNrrWlpcnliUu6i6dklxamLJ0vTS1OKS5cWZ6XmZeelHFBgIgJWJ6UWpqbmpeSWE1S5KqiSsaGlp"
+          "XklmDsNKkAsSS0qLUo84MFAIVienFpVkpmUmJ5akIrOXl-QUx2enVi4G4pWJpSUZ-UWZJUgsAEvLN5A")
+          .value();
+  CHECK(read.certificate == "certificate");
+  CHECK(read.tls_key == "key");
+  CHECK(read.authority == "authority");
+}
+
 TEST_CASE("line breaks of a letter do no harm") {
   auto word = deploy::to_word(example());
   word.insert(40, "\n");
