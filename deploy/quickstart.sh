@@ -25,7 +25,8 @@ Next:
   runs/quickstart/report.html     the report of this run; open it in a browser
   build/quick/bin/starling-core   has the commands run, config, report and verify
   deploy/quickstart.sh            runs it again, and builds build/release/bin/starling
-  tests/run.sh                    builds the whole program and runs the tests
+  tests/run.sh --core             tests the core
+tests/run.sh                    builds the whole program and runs the tests
   docs/guides/getting-started.md  shows how to write your own swarm file
 END
 }

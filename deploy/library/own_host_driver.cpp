@@ -291,7 +291,9 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   }
   if (auto why = connect_leaves(run); !why.empty()) return file_key("hosts.list", std::move(why));
   run.between_hosts = counters_by_host(run);
-  if (settings->tls()) note_expiry(settings->certificate, *run.between_hosts, on_news);
+  if (settings->tls())  // a guest's certificate is meant to end with its ticket
+    note_expiry(settings->certificate, *run.between_hosts,
+                flags.invitation.empty() ? on_news : nullptr);
   if (!hosts.list.front().membership.empty()) {
     if (run.options.name.size() > member_swarm_name_max || run.options.name.ends_with("/members")) {
       return file_key("name",

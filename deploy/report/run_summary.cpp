@@ -62,7 +62,7 @@ refusal_counts counts_of(const run_result& result) {
   return sum;
 }
 
-/// "ant.csv 93.5 %, bee.csv 81.2 %; 90.1 % of all", the least good first.
+/// "ant.csv 93.5 %, bee.csv 81.2 %; 90.1 % over these 2", the least good first.
 std::string by_member_text(const held_out_figures& f) {
   constexpr std::size_t shown_max = 4;
   const bool classes = !f.labels.empty();
@@ -90,8 +90,9 @@ std::string by_member_text(const held_out_figures& f) {
     sum += classes ? static_cast<double>(m.right) : m.rmse * m.rmse * count;
   }
   return out + "; " +
-         (classes ? summary_text(measure::fraction, sum / examples) + " of all"
-                  : summary_text(measure::real, std::sqrt(sum / examples)) + " over all");
+         (classes ? summary_text(measure::fraction, sum / examples)
+                  : summary_text(measure::real, std::sqrt(sum / examples))) +
+         " over these " + grouped(all.size());
 }
 
 /// Means over the nodes, each on what is held out for it.
@@ -300,7 +301,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
   const bool particles = result.model.precision() == messages::precision::float64;
   out += result.reinforcement ? policy_lines(result) : quality_lines(result, particles);
   if (result.held_out && !result.held_out->members.empty()) {
-    line("members", by_member_text(*result.held_out));
+    line("by site", by_member_text(*result.held_out));
   }
   if (!result.personal.empty()) line("personal", own_beside_joint(result.personal));
   if (!result.sites.empty() && !std::isnan(result.sites.front().loss))

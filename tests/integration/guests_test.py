@@ -121,7 +121,8 @@ class Guests(unittest.TestCase):
         self.assertEqual(set(self.fleet.wait("a", "b", "c", "guest1").values()), {0},
                          self.fleet.log("guest1")[-1500:])
 
-    def test_guests_hear_each_other_by_way_of_members(self):
+    self.assertNotIn("expires", self.fleet.log("guest1"))
+def test_guests_hear_each_other_by_way_of_members(self):
         self.begin(1_000_000)
         for seat in ("guest1", "guest2"):
             self.join(self.invite("a").stdout.strip(), seat)

@@ -76,7 +76,8 @@ void add_log_flag(CLI::App& command) {
   command
       .add_option_function<std::string>("--log", choose,
                                         "Log format on stderr. The default is `text`. With `json`, "
-                                        "each line is an object with `time`, `level` and `message`")
+                                        "each line is an object with `time`, `level` and "
+                                        "`message`, and with `run`, `host` and `round` once known")
       ->check(one_word_of({"text", "json"}))
       ->type_name("FORM");
 }

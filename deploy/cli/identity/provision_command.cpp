@@ -161,7 +161,8 @@ void print_key_origins(const std::vector<provisioned_host>& hosts) {
 void tell(const fleet& f, const provision_wishes& wishes,
           const std::vector<provisioned_host>& hosts) {
   constexpr auto soon = std::chrono::days(30);
-  std::vector<std::vector<std::string>> rows{{"host", "folder", "certificate until", "needs anew"}};
+  std::vector<std::vector<std::string>> rows{
+      {"host", "folder", "certificate until", "files to copy"}};
   bool ends_soon = false;
   for (const auto& host : hosts) {
     rows.push_back({host.name, host.folder.string(),

@@ -212,15 +212,16 @@ void add_ants(std::vector<key>& all) {
           {{"none", search::none}, {"two_opt", search::two_opt}, {"three_opt", search::three_opt}}),
       "The local search that improves each tour before pheromone is deposited.", strategy_of,
       [](auto& s) -> decltype(&s.local_search) { return &s.local_search; }));
-  all.push_back(
-      held_key({"strategy.pheromone_weight", set_by::request, hold::on_resume, scope::training},
-               real<double>({0, 100}), "The pheromone exponent (α).", strategy_of,
-               [](auto& s) -> decltype(&s.pheromone_weight) { return &s.pheromone_weight; }));
+  all.push_back(held_key(
+      {"strategy.pheromone_weight", set_by::request, hold::on_resume, scope::training},
+      real<double>({0, 100}), "The pheromone exponent (α). A colony takes at most 20.", strategy_of,
+      [](auto& s) -> decltype(&s.pheromone_weight) { return &s.pheromone_weight; }));
   all.push_back(held_key(
       {"strategy.distance_weight", set_by::request, hold::on_resume, scope::training},
       real<double>({0, 100}),
-      "The distance heuristic's exponent (β). 0 uses the variant's standard value.", strategy_of,
-      [](auto& s) -> decltype(&s.distance_weight) { return &s.distance_weight; }));
+      "The distance heuristic's exponent (β). A colony takes at most 20; 0 uses the variant's "
+      "standard value.",
+      strategy_of, [](auto& s) -> decltype(&s.distance_weight) { return &s.distance_weight; }));
   all.push_back(
       held_key({"strategy.evaporation", set_by::request, hold::on_resume, scope::training},
                real<double>({0, 1}),

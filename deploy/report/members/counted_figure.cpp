@@ -142,8 +142,8 @@ std::string counted_figure(const run_result& result, const std::set<std::string>
   if (result.counted.mean.empty()) return "";
   const std::vector<row> rows = rows_of(result, seats);
   std::string sentence =
-      "Each node's influence on the honest nodes' aggregates: 100 % is an equal share, 0 % is kept "
-      "out.";
+      "Each node's influence on the honest nodes' aggregates: 100 % is an equal share, 0 % is "
+      "excluded.";
   const auto light = [](const counted_node& n) {
     return n.weighted > 0 && n.weighted < n.equal / 2;
   };

@@ -39,6 +39,7 @@ std::string in_present_wording(std::string page) {
       {"as if encoded", "encoded size, within one process"},
       {"Examples worked", "Examples processed"},
       {"Who counted", "Influence by node"},
+      {"0 % is kept out", "0 % is excluded"},
       {"Refused or counted for less, by reason.", "Rejected or down-weighted, by reason."},
       {"seat without a guest", "slot without a guest"},
   };

@@ -128,7 +128,7 @@ result<char, table_fault> find_decimal(std::string_view text, const table_dialec
       if (seen == decimal_sign::none || usual || unclear) continue;
       unclear = table_fault{records.line(),
                             "a number that shows whether a comma stands before fractions or "
-                            "between thousands; data.decimal says so",
+                            "between thousands; or set data.decimal to point or comma",
                             "'" + std::string(field) + "' and no clearer one"};
     }
   }

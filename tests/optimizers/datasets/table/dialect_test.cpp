@@ -98,7 +98,7 @@ TEST_CASE("dialect: one clear number shows the decimal sign") {
 TEST_CASE("dialect: numbers that fit either decimal sign are refused with the key that decides") {
   const auto either = refused("x;y\n7;a\n1.234;a\n2.345;b\n");
   CHECK(either.line == 3);
-  CHECK(either.expected.ends_with("data.decimal says so"));
+  CHECK(either.expected.ends_with("set data.decimal to point or comma"));
   CHECK(either.found == "'1.234' and no clearer one");
   CHECK(dialect("x;y\n1.234;a\n2.345;b\n", {.decimal = ','}).decimal == ',');
 }
