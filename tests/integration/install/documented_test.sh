@@ -61,7 +61,9 @@ case $name in
     OUTSIDE=$source
     before="$with_source
       $(block "$source/docs/guides/installing.md" '<!-- run: clone -->')
-      test -s runs/quickstart/report.html"
+      test -s runs/quickstart/report.html
+      tests/run.sh --core
+      test ! -e build/quick/actors/libstarling_actors.a"
     after='
       build/release/bin/starling version | grep "quick build"
       tests/run.sh --group slow'
