@@ -58,7 +58,7 @@ class TensorBoard(Callback):
     Metrics that were not measured are left out. Needs the package `tensorboard`.
 
     Args:
-        log_dir: The directory for the event file; it is created if necessary. Give each run and
+        log_dir: The folder for the event file; it is created if necessary. Give each run and
             each host its own.
 
     Raises:

@@ -116,7 +116,7 @@ class JobClient:
         input, input_hash, record_bytes: bytes, or their hash from `put`, which are split at
             multiples of `record_bytes`. The shards' outputs are concatenated.
         entry: the exported function to call. Default: `run`.
-        files: the files and directories that a command reads, inside the working directory.
+        files: the files and folders that a command reads, inside the working directory.
         instructions, memory_mb, seconds: the limits of each shard. With 0 seconds, a task has a
             minute and a command has a day.
         redundancy: how many workers compute each shard. More than half must agree.

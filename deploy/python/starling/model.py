@@ -27,7 +27,7 @@ class Model:
     `arrays` and `state_dict`, but cannot predict.
 
     Args:
-        path: A run's `report` directory, its model.safetensors, or an .onnx file.
+        path: A run's `report` folder, its model.safetensors, or an .onnx file.
 
     Raises:
         RuntimeError: The file is missing, damaged or not a model. A file without a hash only
@@ -96,7 +96,7 @@ class Model:
             examples: As they were before unit factors and scaling. A table is read by column
                 name: a DataFrame, a dict of columns, a list of records or one record. An array or
                 tensor is read by position: one example in each row, or a single example. A path
-                names any file or directory that `starling predict` reads. A text classifier also
+                names any file or folder that `starling predict` reads. A text classifier also
                 takes a list of texts.
             site: The host whose units the examples are in.
 
@@ -271,7 +271,7 @@ def load(path: str | os.PathLike[str]) -> Model:
     """Loads a saved model.
 
     Args:
-        path: A run's `report` directory, its model.safetensors, or an .onnx file.
+        path: A run's `report` folder, its model.safetensors, or an .onnx file.
 
     Returns:
         `Model(path)`.

@@ -21,7 +21,7 @@ class Policy:
     """A saved policy that acts in a Gymnasium environment, without exploration.
 
     Args:
-        path: A run's `report` directory or its model.safetensors. Except for a decision
+        path: A run's `report` folder or its model.safetensors. Except for a decision
             transformer, the exported .onnx file works too.
         environment: An environment with the spaces that the policy was trained on. The keys of a
             `Dict` are matched by name.

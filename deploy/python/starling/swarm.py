@@ -103,10 +103,10 @@ class Swarm:
             on_news: Called with each line that the `starling` command would print as a notice.
             virtual_time: Uses one thread and a simulated clock, so the seed determines the result.
             threads: How many nodes train at the same time; 0: one for each core.
-            report: A directory for report.html, model.safetensors and the other files of a run.
+            report: A folder for report.html, model.safetensors and the other files of a run.
             metrics: "HOST:PORT" on which to serve metrics for Prometheus.
             resume: A checkpoint to continue from; the section `checkpoint` writes them.
-            start_from: A run directory or a safetensors file with the initial model, or a Hugging
+            start_from: A run folder or a safetensors file with the initial model, or a Hugging
                 Face folder of GPT-2.
             host: The name of a host in `hosts.list`; only its nodes are run.
             callbacks: Instances of `starling.callbacks.Callback`.

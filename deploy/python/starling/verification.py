@@ -1,4 +1,4 @@
-"""Checks a run directory against its signed manifest and its audit log."""
+"""Checks a run folder against its signed manifest and its audit log."""
 from __future__ import annotations
 
 import dataclasses
@@ -16,7 +16,7 @@ class Verification:
     Attributes:
         status: "intact", "altered", "untrusted", "unfinished", "expired", "disputed" or
             "no_manifest".
-        signer: The peer id that has signed the directory, or "".
+        signer: The peer id that has signed the folder, or "".
         signer_trusted: Whether that is the signer that was asked for. If not, only integrity was
             checked.
         one_time_key: Whether the signer's key was discarded after the run.
@@ -59,7 +59,7 @@ def verify(directory: str | os.PathLike[str], signer: str | None = None, *,
            key: str | os.PathLike[str] | None = None,
            passphrase: str | os.PathLike[str] | None = None,
            skip_page: bool = False) -> Verification:
-    """Checks a run directory offline, as `starling verify` does.
+    """Checks a run folder offline, as `starling verify` does.
 
     Args:
         directory: What `train(report=...)` or `--report` has written.
@@ -71,11 +71,11 @@ def verify(directory: str | os.PathLike[str], signer: str | None = None, *,
         skip_page: Checks only the inputs of report.html, which another release may have redrawn.
 
     Returns:
-        The findings. An altered directory raises nothing.
+        The findings. An altered folder raises nothing.
 
     Raises:
         TypeError: `witnesses` or `witness_dirs` is not a list.
-        ValueError: A directory cannot be read, a peer id is malformed, or the key is not that
+        ValueError: A folder cannot be read, a peer id is malformed, or the key is not that
             of the run.
     """
     for name, given in ("witnesses", witnesses), ("witness_dirs", witness_dirs):

@@ -40,7 +40,7 @@ def run(app_dir: _Path, *, nodes: int | None = None, run_config: _Config = None,
     """Runs an app as written: its ServerApp reaches the ClientApps through Starling's actors.
 
     Args:
-        app_dir: The directory with the app's pyproject.toml.
+        app_dir: The folder with the app's pyproject.toml.
         nodes: How many nodes run the ClientApp. Default: that of `hosts`, else the
             `options.num-supernodes` of the app's default federation, else 2.
         run_config: Overrides of [tool.flwr.app.config]: a dict, text in Flower's form
@@ -103,7 +103,7 @@ def train(app_dir: _Path, swarm: Swarm | _Path | None = None, *, run_config: _Co
     sampling, its central evaluation and whatever it does after training are not used.
 
     Args:
-        app_dir: The directory with the app's pyproject.toml.
+        app_dir: The folder with the app's pyproject.toml.
         swarm: A `Swarm` or a swarm file: nodes, topology, aggregation rule, attacks, checkpoints.
         run_config: As in `run`. Give all hosts the same.
         node_config: As in `run`.

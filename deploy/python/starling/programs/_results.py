@@ -84,12 +84,12 @@ class Results:
         """Writes results.json, a CSV file for each table, and report.html.
 
         Raises:
-            FileExistsError: The directory is not empty.
+            FileExistsError: The folder is not empty.
         """
         files = _native.program_results_files(self._handle)
         Path(directory).mkdir(parents=True, exist_ok=True)
         if os.listdir(directory):
-            raise FileExistsError(f"{os.fsdecode(directory)} is not empty; choose a new directory")
+            raise FileExistsError(f"{os.fsdecode(directory)} is not empty; choose a new folder")
         for name, contents in files.items():
             Path(directory, name).write_bytes(contents)
 
