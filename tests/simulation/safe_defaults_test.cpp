@@ -149,6 +149,17 @@ TEST_CASE("a leaf that awaits its turn does not add up the work of several round
   for (const auto& one : results) CHECK(one.stopped_by == stop_reason::rounds_done);
 }
 
+TEST_CASE("a quorum waits for the trusted node, even if that is the slowest") {
+  for (const std::string topology : {"star", "mesh"}) {
+    for (const char* mode : {"synchronous", "semi_synchronous"}) {
+      const auto result = result_with("topology.kind=" + topology + "; rounds.mode=" + mode +
+                                      "; rounds.quorum=0.6; faults.work=20ms; faults.slow=1; "
+                                      "aggregation.rule=fltrust; aggregation.trusted=0");
+      CHECK_MESSAGE(result.stopped_by == stop_reason::rounds_done, result.detail);
+    }
+  }
+}
+
 TEST_CASE("hosts that connect only to the root all sign the same model") {
   auto drawn = written_scenario("topology.kind=star", {1, 2, 2, 2});
   const auto expected = actors::run_scenario(drawn).results.at(0).model_hash;

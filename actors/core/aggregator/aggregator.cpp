@@ -235,6 +235,7 @@ void aggregator::progress(time_point now, effects& out) {
 }
 
 void aggregator::note_presence(time_point now) {
+  round_.require(jury_.required_sender(round_.number()));
   round_.note(jury_.count_absent(round_), plan_->presence && plan_->presence->held(), now);
 }
 

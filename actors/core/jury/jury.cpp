@@ -346,6 +346,12 @@ std::size_t jury::count_absent(const round& open) {
   return gone + spared(open).size();
 }
 
+std::optional<messages::node_id> jury::required_sender(round_number round) {
+  const auto trusted = plan_->options.aggregation.trusted;
+  return trusted && !plan_->gone(*trusted) && rule_of(round).needs_trusted() ? trusted
+                                                                             : std::nullopt;
+}
+
 bool jury::pass_over_missing(round& open) {
   const auto missing = open.missing();
   if (!can_spare(open, missing)) return false;

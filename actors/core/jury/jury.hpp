@@ -93,6 +93,8 @@ class jury {
   [[nodiscard]] std::vector<messages::node_id> spared(const round& open);
   /// How many missing senders `open` need not wait for, because they are gone or spared.
   [[nodiscard]] std::size_t count_absent(const round& open);
+  /// The trusted node, if the rule of that round needs its update and it is not gone.
+  [[nodiscard]] std::optional<messages::node_id> required_sender(messages::round_number round);
   /// At the last deadline: marks the missing senders as silent if the rule can spare them all.
   bool spare_missing(round& open);
   /// A peer leaves a round after one deadline if the missing senders are far ahead. Such deadlines

@@ -182,12 +182,14 @@ void node::progress(time_point now, effects& out) {
     if (summing()) return;
     round_.note(count_not_awaited(), plan_->presence && plan_->presence->held(), now);
   } else {
+    round_.require(jury_->required_sender(round_.number()));
     round_.note(jury_->count_absent(round_), plan_->presence && plan_->presence->held(), now);
   }
   if (pace_ == pace::behind) {
     const bool held = plan_->presence && plan_->presence->held();
     const auto usable = round_.arrived() + round_.missing().size();
-    if (round_.arrived() >= round_.needed(usable) && !held) return close(now, out);
+    if (round_.arrived() >= round_.needed(usable) && !held && !round_.lacks_required())
+      return close(now, out);
     pace_ = round_.answered() <= 1 ? pace::in_step : pace::waits;
   }
   switch (round_.judge(now)) {

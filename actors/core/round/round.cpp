@@ -143,6 +143,10 @@ void round::note(std::size_t absent, bool held, time_point now) {
   if (!held_until_ || *held_until_ <= now) held_until_ = now + held_for;
 }
 
+bool round::lacks_required() const {
+  return required_ && std::ranges::binary_search(missing(), *required_);
+}
+
 void round::mark_silent(std::span<const node_id> senders) {
   STARLING_ASSERT(std::ranges::is_sorted(senders), "silent senders are not in order");
   std::vector<node_id> all;

@@ -61,6 +61,9 @@ class round {
   /// Of those who are missing, `absent` are known to be gone: nobody waits for them, and a quorum
   /// is one of the others. `held`: the round must not close for now. Both until the next call.
   void note(std::size_t absent, bool held, messages::time_point now);
+  /// No quorum is complete while this sender is missing. Until the next call.
+  void require(std::optional<messages::node_id> sender) { required_ = sender; }
+  [[nodiscard]] bool lacks_required() const;
   /// Remembers these senders, ascending, as silent: also in later rounds, until they offer
   /// anything.
   void mark_silent(std::span<const messages::node_id> senders);
@@ -150,12 +153,14 @@ class round {
   [[nodiscard]] messages::timer_table<timer, 4> timers() const;
   [[nodiscard]] std::size_t awaited() const { return expected_.size() - absent_; }
   [[nodiscard]] bool has_quorum() const {
-    return !arrived_.empty() && arrived() >= needed(awaited() - std::min(awaited(), spoilt()));
+    return !arrived_.empty() && arrived() >= needed(awaited() - std::min(awaited(), spoilt())) &&
+           !lacks_required();
   }
 
   const round_options* policy_;
   weight_options weights_;
   std::optional<messages::precision> precision_;
+  std::optional<messages::node_id> required_;
   messages::round_number number_;
   std::size_t dimension_ = 0;
   std::vector<messages::node_id> expected_;
