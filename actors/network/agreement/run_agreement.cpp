@@ -324,6 +324,15 @@ void run_agreement::sign(time_point now) {
     failure_ = "this host could not get the agreed model " + record_.model_hash;
     return withdraw();
   }
+  // Leaves sign after their root, so these have ended with an earlier process of it.
+  std::size_t ended_otherwise = 0;
+  for (const auto& one : hosts_.statements(&host_table::entry::signature)) {
+    if (one.record->model_hash != record_.model_hash) ended_otherwise += one.weight;
+  }
+  if (root_ == here_ && ended_otherwise > plan_->liars_tolerated({record_.rounds})) {
+    failure_ = "other hosts ended with another model before this root started again; use theirs";
+    return withdraw();
+  }
   const bool complete = !follows_root() || hosts_[*root_].signature;
   record_.epsilon =
       std::max(record_.epsilon.value(),

@@ -186,7 +186,14 @@ void simulated_hosts::take_parcel(connection_id on, const messages::parcel& piec
   };
   const auto before = rejected();
   open(on, piece, {++frames_});
-  if (rejected() != before) throw std::logic_error("a host rejects an intact envelope");
+  if (rejected() != before) {
+    std::string text = "a host rejects an intact envelope; its reasons so far:";
+    const auto& all = process(end.host).counters().envelopes_refused;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (all[i] > 0) text.append(" ").append(messages::envelope_refusal_names[i]);
+    }
+    throw std::logic_error(text);
+  }
   if (piece.bare || piece.bytes.size() != piece.frame_size ||
       random_.uniform() >= network_.replay_rate)
     return;

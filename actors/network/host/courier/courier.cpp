@@ -222,6 +222,7 @@ bool courier::negotiate(const messages::dispatch& what) {
     lose();
     return true;
   }
+  has_shown_version_ = true;
   const auto* posted = std::get_if<messages::posting>(&what);
   const auto is_about = [&](std::string_view topic) {
     return posted != nullptr && posted->topic == topic && posted->host == peer_.host;
@@ -277,6 +278,9 @@ void courier::lose() {
   if (pending_ == gone_) pending_ = 0;
   close(gone_);
   admitted_ = false;
+  if (const auto& presence = peer_.run->presence;
+      presence && !has_shown_version_ && presence->protocol(peer_.host) == host_protocol::v2)
+    presence->set_protocol(peer_.host, host_protocol::unknown);
   stream_.close();
   count(peer_.totals().connections_lost);
   peer_.io->to_muster(host_line{peer_.host, false, gate_.rejected_here() || gate_.rejected_there(),

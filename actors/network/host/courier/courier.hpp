@@ -85,6 +85,7 @@ class courier {
   bool connecting_ = false;
   bool unanswered_ = false;  ///< The last greeting has led to no connection.
   bool admitted_ = false;
+  bool has_shown_version_ = false;  ///< It has sent something other than a rejection.
 };
 
 }  // namespace starling::actors

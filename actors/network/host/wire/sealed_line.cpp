@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstring>
 
+#include "actors/network/host/bans/rejection.hpp"
 #include "actors/network/host/bulk/protocol_version.hpp"
 #include "actors/network/host/wire/file_marks.hpp"
 #include "messages/codec/decode.hpp"
@@ -211,6 +212,9 @@ messages::result<messages::shared_bytes, messages::envelope_refusal> sealed_line
       messages::shared_bytes::uninitialised(payload->size() + messages::envelope_overhead_max);
   messages::outgoing out{.kind = kind_of(what), .payload = *payload};
   for (const auto kind : always_signed()) out.always_signed |= kind == out.kind;
+  // A rejection may overtake the connection's first envelope, which vouches for unsigned ones.
+  const auto* posted = std::get_if<messages::posting>(&what);
+  out.always_signed |= posted != nullptr && rejection_in(*posted);
   const auto sealed = endpoint_.seal(other_, out, now, frame.mutate());
   if (!sealed) return messages::failure{sealed.error()};
   return frame.part(0, sealed->size());
