@@ -14,6 +14,7 @@
 #include "actors/edge/gateway/stand_in.hpp"
 #include "actors/exchange/buckets/bucket_keys.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
+#include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/simulator/hosts/simulated_hosts.hpp"
 #include "actors/simulator/invariants/promise_invariants.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
@@ -194,6 +195,15 @@ run_history run_keeping_checkpoints(const scenario& drawn, checkpoint_list& writ
   return run_in_one_process(drawn, {}, written);
 }
 
+/// The last round that the privacy budget covers from there.
+std::uint64_t last_covered_round(const scenario& drawn, const saved_run& from) {
+  plug_ins own;
+  own.resumed = from.last;
+  own.ledger = std::make_shared<memory_ledger>(from.ledger);
+  if (drawn.plug) drawn.plug(own, std::nullopt);
+  return prepare(drawn.options, std::move(own)).run.privacy->last_round();
+}
+
 void check_resuming(const scenario& drawn, const run_history& whole, checkpoint_list written,
                     invariant_checks& checks) {
   if (whole.results.empty() || !whole.ended) return;
@@ -206,6 +216,10 @@ void check_resuming(const scenario& drawn, const run_history& whole, checkpoint_
   const auto from = written[random.below(written.size())];
   try {
     auto resumed = run_in_one_process(drawn, from, written);
+    const auto failed = [](const run_result& one) { return !one.succeeded(); };
+    auto equally_long = drawn;  // steps that are repeated are charged again
+    if (drawn.options.privacy.enabled() && std::ranges::any_of(resumed.results, failed))
+      equally_long.options.rounds.max = last_covered_round(drawn, from);
     // Its epsilon goes on from that of the checkpoint's round.
     const auto saved = std::ranges::find(whole.rounds, from.last->round.value,
                                          [](const auto& one) { return one.report.round; });
@@ -213,7 +227,8 @@ void check_resuming(const scenario& drawn, const run_history& whole, checkpoint_
       if (result.rounds == 0) result.rounds = last;  // it had no further round to report
     }
     if (saved != whole.rounds.end()) resumed.rounds.insert(resumed.rounds.begin(), *saved);
-    check_resumed(whole, resumed, checks);
+    check_resumed(equally_long.options.rounds.max < last ? run_scenario(equally_long) : whole,
+                  resumed, checks);
   } catch (const invalid_swarm& e) {
     checks.check(invariant::resume_is_exact, is_budget_spent(e),
                  [&] { return std::string("the checkpoint is rejected: ") + e.what(); });
