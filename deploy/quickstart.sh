@@ -26,7 +26,7 @@ Next:
   build/quick/bin/starling-core   has the commands run, config, report and verify
   deploy/quickstart.sh            runs it again, and builds build/release/bin/starling
   tests/run.sh --core             tests the core
-tests/run.sh                    builds the whole program and runs the tests
+  tests/run.sh                    builds the whole program and runs the tests
   docs/guides/getting-started.md  shows how to write your own swarm file
 END
 }

@@ -120,9 +120,9 @@ class Guests(unittest.TestCase):
         self.join(self.invite("a", "--authority", ".").stdout.strip(), "guest1")
         self.assertEqual(set(self.fleet.wait("a", "b", "c", "guest1").values()), {0},
                          self.fleet.log("guest1")[-1500:])
+        self.assertNotIn("expires", self.fleet.log("guest1"))
 
-    self.assertNotIn("expires", self.fleet.log("guest1"))
-def test_guests_hear_each_other_by_way_of_members(self):
+    def test_guests_hear_each_other_by_way_of_members(self):
         self.begin(1_000_000)
         for seat in ("guest1", "guest2"):
             self.join(self.invite("a").stdout.strip(), seat)

@@ -145,7 +145,7 @@ class Projects(consortium.Consortium):
         self.ends(self.submit("--project=heart", file="private.yaml"))
         self.logged("north", "more epsilon than the site's record shows")
 
-def test_a_changed_removed_or_added_entry_is_noticed(self):
+    def test_a_changed_removed_or_added_entry_is_noticed(self):
         self.found(THREE[:2])
         self.kill("north")
         shutil.copytree(self.folder / "north/record", self.folder / "earlier")
