@@ -138,7 +138,7 @@ void warn_of_exchange(warning_rows& rows) {
                             (!combines_by_ranges(f.run, {1}) || server_step.holds(f) ||
                              fragments.holds(f) || f.run.leaves_take_turns());
                    }},
-                  "docs/protocols/ranges.md has the conditions"});
+                  "no range of its result is final early"});
   rows.push_back({{"rounds.work_max"},
                   {"rounds.deadline", [](facts f) { return f.options.rounds.deadline_given; }},
                   "that deadline passes even while hosts work"});
