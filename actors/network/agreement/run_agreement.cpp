@@ -6,12 +6,18 @@
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/agreement_outcome.hpp"
+#include "actors/privacy/privacy_account_driver.hpp"
 
 namespace starling::actors {
 
 using messages::time_point;
 
 namespace {
+
+bool has_spent_privacy_budget(const plan& run) {
+  const auto refusal = run.privacy ? run.privacy->refusal() : std::nullopt;
+  return refusal && refusal->cause == optimizers::ledger_error::kind::over_budget;
+}
 
 bool stopped_early(const agreed_record& record) {
   return static_cast<stop_reason>(record.stopped_by) != stop_reason::rounds_done;
@@ -140,6 +146,12 @@ void run_agreement::watch_others(time_point now) {
 
 void run_agreement::finish(const run_result& own, bool behind, time_point now) {
   own_.stopped_by = own.stopped_by;
+  // Such a root ends regularly with its last closed round, so its leaves need that result too.
+  if (root_ == here_ && own.stopped_by == stop_reason::quorum_lost && own.rounds > 0 &&
+      has_spent_privacy_budget(*plan_)) {
+    own_.stopped_by = stop_reason::privacy_budget;
+    behind = false;
+  }
   own_.rounds = own.rounds;
   own_.best_round = own.best_round;
   own_.model = own.model;
@@ -148,7 +160,7 @@ void run_agreement::finish(const run_result& own, bool behind, time_point now) {
   if (behind) offer_ = {};  // its models are of an earlier round
   due_ = now + plan_->options.hosts.finish_within;
   phase_ = phase::reporting;
-  if (!own.succeeded()) return withdraw();
+  if (!own_.succeeded()) return withdraw();
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
     const bool may_return = plan_->home->speaks_with(i) && !plan_->options.hosts.list[i].is_seat();
     hosts_.expect(
@@ -159,7 +171,7 @@ void run_agreement::finish(const run_result& own, bool behind, time_point now) {
                     .round = own.rounds,
                     .model = own.model,
                     .best = {own.best_round},
-                    .stopped_by = static_cast<std::uint8_t>(own.stopped_by)});
+                    .stopped_by = static_cast<std::uint8_t>(own_.stopped_by)});
 }
 
 void run_agreement::withdraw() {
