@@ -342,7 +342,7 @@ void run_agreement::sign(time_point now) {
     if (one.record->model_hash != record_.model_hash) ended_otherwise += one.weight;
   }
   if (root_ == here_ && ended_otherwise > plan_->liars_tolerated({record_.rounds})) {
-    failure_ = "other hosts ended with another model before this root started again; use theirs";
+    failure_ = "other hosts have already signed another model, as after a restart of this root";
     return withdraw();
   }
   const bool complete = !follows_root() || hosts_[*root_].signature;
