@@ -39,7 +39,7 @@ group_order() {
 }
 
 # CI always runs the first two.
-group slow 8 . ''
+group slow 16 . ''
 group shipped 8 . "iproute2 python3-torch ${packages_package[*]}"
 python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/.*/(task|calls))/'
 python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'

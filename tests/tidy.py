@@ -3,7 +3,8 @@
 
 Usage: tidy.py BUILD_FOLDER COMMIT
 Most of the time goes into headers, so the changed files of an area, such as actors/core, are
-checked as one unit. A unit that passed before and is the same now is not checked again.
+checked as one unit. A unit that passed before and is the same now is not checked again, nor
+are the lines of commits that have passed on this machine.
 Exit status 1: something was found.
 """
 import concurrent.futures
@@ -34,6 +35,21 @@ PATTERNS = ["*.cpp", "*.hpp"]
 
 def git(*words):
     return subprocess.run(["git", *words], capture_output=True, text=True, check=True).stdout
+
+
+def record_of(commit):
+    """The file that names the commit since which all lines of this one have passed."""
+    settings = pathlib.Path(".clang-tidy").read_bytes() + repr(CHECKER).encode()
+    return CACHE / f"{commit}-{hashlib.sha256(settings).hexdigest()[:16]}"
+
+
+def last_passed(base):
+    """The newest commit whose lines since the base have all passed, or else the base."""
+    earlier = set(git("rev-list", base).split())
+    for commit in git("rev-list", f"{base}..HEAD").split():
+        if record_of(commit).exists() and record_of(commit).read_text("ascii") in earlier:
+            return commit
+    return base
 
 
 def new_lines(commit):
@@ -140,7 +156,10 @@ def check(paths, lines, known):
 def main():
     build, commit = sys.argv[1:]
     known = compiler_options(build)
-    lines = new_lines(commit)
+    base, head = git("rev-parse", commit, "HEAD").split()
+    since = last_passed(base)
+    committed = not git("status", "--porcelain", "--", *PATTERNS)
+    lines = new_lines(since)
     paths = sorted(path for path in lines
                    if path in known or (path.endswith(".hpp") and not path.startswith(FIRMWARE)))
     for path in sorted(set(lines) - set(paths)):
@@ -159,7 +178,10 @@ def main():
             if findings := done.result():
                 failures += 1
                 print(findings, flush=True)
-    print(f"clang-tidy: {len(paths)} files in {len(units)} units, findings in {failures}")
+    print(f"clang-tidy: {len(paths)} files in {len(units)} units since {since[:8]}, "
+          f"findings in {failures}")
+    if committed and not failures and since != head:
+        record_of(head).write_text(base, "ascii")
     return 1 if failures else 0
 
 
