@@ -167,7 +167,7 @@ bool privacy_account::charge(messages::node_id member, std::uint64_t steps) {
   const std::scoped_lock lock(mutex_);
   const std::uint64_t total = steps_[member] + steps;
   if (total > charged_) {
-    if (refusal_) return false;
+    if (refusal_ || closed_) return false;
     const gaussian_steps more{planned_.round.noise, planned_.round.sample_rate, total - charged_};
     if (run_ledger_) {
       const auto within =
@@ -185,6 +185,11 @@ bool privacy_account::charge(messages::node_id member, std::uint64_t steps) {
   }
   steps_[member] = total;
   return true;
+}
+
+void privacy_account::close() {
+  const std::scoped_lock lock(mutex_);
+  closed_ = true;
 }
 
 messages::stream_key privacy_account::key_for(messages::node_id member,

@@ -61,6 +61,8 @@ class privacy_account {
 
   /// Records steps of `member` before it takes them. False: it must not, now or later.
   [[nodiscard]] bool charge(messages::node_id member, std::uint64_t steps);
+  /// From now on `charge` allows no step that would raise epsilon. That is no `refusal`.
+  void close();
   /// Returns a new secret key. With seeded noise it follows from the seed and the arguments.
   [[nodiscard]] messages::stream_key key_for(messages::node_id member,
                                              std::uint64_t purpose = 0) const;
@@ -114,6 +116,7 @@ class privacy_account {
   std::uint64_t charged_ = 0;  ///< The greatest of `steps_`.
   std::map<messages::node_id, std::uint64_t> row_counts_;
   std::optional<optimizers::ledger_error> refusal_;
+  bool closed_ = false;
 };
 
 }  // namespace starling::actors

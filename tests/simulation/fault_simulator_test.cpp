@@ -2,7 +2,9 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <chrono>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -61,6 +63,25 @@ TEST_CASE("simulator: both kinds of injected crash restart a node, and are no fa
   REQUIRE(history.results.size() == 1);
   CHECK(history.results[0].restarts == 2);
   CHECK_FALSE(actors::simulate_scenario(drawn).failed());
+}
+
+TEST_CASE("simulator: a leaf that has signed its epsilon does not train for a restarted root") {
+  // Of the nine nodes, the root's host has four. It restarts after the fifth and last round.
+  const auto history =
+      actors::run_scenario(actors::draw_scenario(72103493, deploy::small_swarm_reader()));
+  REQUIRE(history.results.size() == 2);
+  CHECK(history.results[0].succeeded());
+  CHECK_FALSE(history.results[1].succeeded());
+  std::map<std::uint64_t, std::vector<messages::tensor>> updates;
+  for (const auto& event : history.events) {
+    const auto* sent = std::get_if<actors::run_history::sent>(&event.what);
+    if (sent == nullptr) continue;
+    if (const auto* update = std::get_if<messages::model_update>(&sent->message.what))
+      updates[sent->message.from.value].push_back(update->parameters);
+  }
+  // Nodes that rest return the model as it came.
+  CHECK_FALSE(std::ranges::equal(updates.at(4).front().bytes(), updates.at(5).front().bytes()));
+  CHECK(std::ranges::equal(updates.at(4).back().bytes(), updates.at(5).back().bytes()));
 }
 
 TEST_CASE("simulator: a real run that waits for ever violates Termination") {

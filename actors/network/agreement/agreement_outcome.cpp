@@ -138,6 +138,12 @@ void add_record(const plan& run, const host_table& hosts, const agreed_record& r
                 "their privacy budget ran out, so some rounds have no training of: " + rested);
   auto [epsilon, history] = hosts.largest_privacy(record.rounds);
   if (!is_signed) agreed.record.epsilon = epsilon;
+  if (const double spent = hosts.own_report(result).record.epsilon.value();
+      is_signed && spent > record.epsilon.value())
+    result.warn(run_cause::privacy_warning,
+                "this host's nodes trained again after its report, as for a restarted root; the "
+                "signed epsilon covers the model, and with those updates epsilon is " +
+                    optimizers::exact_text(spent));
   auto& privacy = result.privacy.emplace(run.privacy->summary());
   privacy.epsilon = agreed.record.epsilon.value();
   privacy.delta = run.options.privacy.delta;

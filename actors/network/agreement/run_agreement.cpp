@@ -345,6 +345,7 @@ void run_agreement::sign(time_point now) {
     failure_ = "other hosts have already signed another model, as after a restart of this root";
     return withdraw();
   }
+  if (plan_->privacy) plan_->privacy->close();  // a restarted root may ask for more rounds
   const bool complete = !follows_root() || hosts_[*root_].signature;
   record_.epsilon =
       std::max(record_.epsilon.value(),
