@@ -340,12 +340,16 @@ void site_core::start(local_run& run) {
   run.known->earlier = record;
   run.began_again = false;
   double recorded = 0;
-  for (const auto& earlier : self_.history.runs()) recorded += earlier.epsilon;
-  if (folder_.grants.at(run.plan.project).epsilon > 0 &&
-      folder_.ledgers[run.plan.dataset].spent > recorded + 1e-6)
+  const auto& ledger = folder_.ledgers[run.plan.dataset];
+  for (const auto& earlier : self_.history.runs()) {
+    // A data set that is gone may have been renamed.
+    if (earlier.dataset == run.plan.dataset || !folder_.ledgers.contains(earlier.dataset))
+      recorded += earlier.epsilon;
+  }
+  if (folder_.grants.at(run.plan.project).epsilon > 0 && ledger.spent > recorded + 1e-6)
     log(site_effects::log::level::warning,
         "the ledger of " + run.plan.dataset +
-            " has spent more epsilon than the site's record shows; "
+            " has spent more epsilon than the site's record shows under that name; "
             "if the record was restored, lower the share of " +
             run.plan.project + " by what it has used since");
   this->record("access", run,

@@ -142,6 +142,14 @@ class Projects(consortium.Consortium):
             self.kill(site)
             shutil.rmtree(self.folder / site / "record")
             self.serve(site)
+            # What another data set spends must not hide the loss.
+            tables = ROOT / "examples/hospitals/data"
+            both = {**AUTOMATIC, "epsilon": 10, "datasets": ["patients", "other"]}
+            self.grant(site, {"heart": both}, more={"datasets": {
+                "patients": {"path": str(tables / f"{site}.csv")},
+                "other": {"path": str(tables / "west.csv")}}})
+        self.ends(self.submit("--project=heart", "--data=other", file="private.yaml"))
+        self.assertNotIn("more epsilon", (self.folder / "north.log").read_text())
         self.ends(self.submit("--project=heart", file="private.yaml"))
         self.logged("north", "more epsilon than the site's record shows")
 
