@@ -74,6 +74,7 @@ messages::result<std::pair<optimizers::trained_model, optimizers::model_examples
                    ' ' + a.model);
   }
   if (!model) return refused(model.error());
+  if (a.held_out) a.from.written.where = model->table_format.where;
   attribution why{run_cause::bad_setting};
   auto rows = optimizers::read_examples(*model, a.from, why);
   if (!rows) return messages::failure{refuse(rows.error(), why)};

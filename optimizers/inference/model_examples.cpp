@@ -296,6 +296,10 @@ result<model_examples, std::string> read_examples(const trained_model& model,
   if (kind != file_kind::table || model.reads_sentences) as_learned(model, splits, *read);
   remark_on_target_unit(model, from, *factors, read->remarks);
   read->held_out = find_held_out_rows(splits, read->examples);
+  if (!model.table_format.where.empty() && from.written.where.empty() && !read->held_out) {
+    read->remarks.push_back("all rows are used, but the model was trained only where " +
+                            model.table_format.where);
+  }
   if (!record) read->warnings.push_back(record.error());
   if (model.units.needs_site && from.site.empty() && from.written.columns.empty())
     read->warnings.push_back(unnamed_site_warning(model.units));

@@ -68,6 +68,14 @@ class Model(Cli):
 
 
 class Tables(Model):
+    def test_a_model_remembers_which_rows_it_was_trained_on(self):
+        run = self.learned(TABLE.replace("}", ', where: "girth > 230"}'))
+        held_out = self.call("evaluate", "out", "plants.csv", "--held-out", "--json")
+        self.assertAlmostEqual(json.loads(held_out.stdout)["accuracy"], run["accuracy"])
+        whole = self.call("evaluate", "out", "plants.csv")
+        self.assertIn("300 rows", whole.stdout)
+        self.assertIn("trained only where girth > 230", whole.stderr)
+
     def test_new_rows_are_told_apart_whatever_the_order_of_their_columns(self):
         self.learned()
         rows = plants(50, 2)

@@ -198,6 +198,7 @@ void read_table_format(notes_reader& read, starling::dataset::csv& out) {
   }
   read.text("table_encoding", out.encoding);
   read.text("table_sheet", out.sheet);
+  read.text("table_where", out.where);
   std::vector<std::string> derived;
   read.words("table_derive", derived);
   if (derived.size() % 2 != 0) read.complain("table_derive", "names and expressions, in turn");
@@ -246,6 +247,7 @@ model_metadata notes_on_table_format(const starling::dataset::options& data) {
   }
   note("table_encoding", table.encoding);
   note("table_sheet", table.sheet);
+  note("table_where", table.where);
   if (!table.variables.empty()) note("table_variables", to_text(table.variables));
   auto derived = json::array();
   for (const auto& one : table.derive) derived.insert(derived.end(), {one.name, one.expression});
