@@ -15,7 +15,7 @@ std::string host_plan(const fleet& f, const fleet_host& host, const std::string&
       host.name + ", " + (host.here() ? std::string("here") : "at " + host.at) + '\n';
   text += "  runs     " + shell_line(guard_command(f, host)) + '\n';
   text += "  in       " + host.directory + '\n';
-  text += "  deletes  report and checkpoint of an earlier fleet there\n";
+  text += "  keeps    an earlier report and checkpoint there, under numbered names\n";
   text += "  sends    " + f.swarm_path.string() + " as swarm.yaml\n";
   for (const auto& file : sent_files(host)) {
     text += "           " + file.from.string() + " as " + file.name + '\n';

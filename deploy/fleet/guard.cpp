@@ -32,7 +32,8 @@ while IFS= read -r line; do
   case $word in
     directory)
       mkdir -p -- "$rest" && cd -- "$rest" || fail "$rest cannot be used"
-      [ -e .starling-fleet ] || [ -z "$(ls -A)" ] || fail "$rest holds what is not of a fleet"
+      [ -e .starling-fleet ] || [ -z "$(ls -A)" ] ||
+        fail "$rest holds what is not of a fleet; keep data elsewhere, or add .starling-fleet there"
       if [ -s node.pid ] && runs "$(cat node.pid)"; then
         fail "a node runs in $rest: process $(cat node.pid)"
       fi

@@ -66,7 +66,7 @@ std::string state_legend(const std::string& states) {
 std::string member_grid(const std::string& states) {
   if (states.size() <= 64) return "";
   const std::size_t across = states.size() > 250 ? 50 : 25;
-  std::string out = "<svg role=\"img\" aria-label=\"members\" viewBox=\"0 0 " +
+  std::string out = "<svg role=\"img\" aria-label=\"nodes\" viewBox=\"0 0 " +
                     std::to_string(across) + ' ' +
                     std::to_string((states.size() - 1) / across + 1) + "\">";
   for (const auto& [letter, tone] : {std::pair('t', "peer"),
@@ -82,7 +82,7 @@ std::string member_grid(const std::string& states) {
     }
     out += "\"/>";
   }
-  return figure_block("Members", "By number, " + std::to_string(across) + " in a row.",
+  return figure_block("Nodes", "By number, " + std::to_string(across) + " in a row.",
                       state_legend(states), out + "</svg>");
 }
 
@@ -105,7 +105,7 @@ std::string training_tiles(const swarm_view& view, const std::string& states) {
                   fixed(view.summary()["rounds_per_second"], 1) + " a second") +
          tile("Loss", describe(measure::real, all.loss), here) +
          tile("Accuracy", describe(measure::fraction, all.accuracy), here) + privacy +
-         tile("Members", grouped(all.nodes - seats), absent) +
+         tile("Nodes", grouped(all.nodes - seats), absent) +
          tile("Sent", describe(measure::bytes, static_cast<double>(all.bytes_sent)),
               grouped(view.rejected) + " updates rejected");
 }

@@ -56,7 +56,7 @@ class text_source final : public typed_source {
       : text_(std::move(table.text)),
         dialect_(std::move(dialect)),
         may_have_total_(may_have_total) {
-    format = table.format.empty() ? "a text" : table.format;
+    format = table.format.empty() ? "delimited text" : table.format;
     names = dialect_.names;
     units = dialect_.units;
     decimal = dialect_.decimal;
