@@ -231,10 +231,11 @@ class Hidden(unittest.TestCase):
 
     def all_succeed(self):
         ended = self.fleet.wait()
-        logs = "".join(f"\n{name}:\n{self.fleet.log(name)[-1500:]}" for name in ended)
+        logs = "".join(f"\n{name}: {line}" for name in ended
+                       for line in self.fleet.log(name).splitlines() if line[:6] != "round ")
         self.assertEqual(set(ended.values()), {0}, f"{ended}{logs}")
         for name in self.fleet.names:
-            self.assertEqual(self.fleet.result(name)["model_hash"], self.alone["model_hash"])
+            self.assertEqual(self.fleet.result(name)["model_hash"], self.alone["model_hash"], logs)
 
     def test_holes_are_punched_and_neighbours_are_reached_directly(self):
         self.begin()

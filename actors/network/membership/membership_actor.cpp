@@ -30,6 +30,11 @@ std::string reachable_at(const host_options& host) {
   return at && dialable(*at) ? host.membership : std::string();
 }
 
+/// Of two hosts, the earlier one listens.
+bool uses_nat(const hosts_options& hosts, std::size_t one, std::size_t other) {
+  return hosts.list[std::min(one, other)].address.find("nat://") != std::string::npos;
+}
+
 std::vector<messages::peer_id> peers_of(const hosts_options& hosts) {
   std::vector<messages::peer_id> peers;
   for (const auto& host : hosts.list) {
@@ -267,7 +272,9 @@ void membership_actor::judge() {
     if (now == standings_[i]) continue;
     if (now == standing::dead) count(counters.hosts_died);
     standings_[i] = now;
-    shared_->presence->set_gone(i, !present(now));
+    // Probes may never reach a host whose path is relayed, so only its connection can tell.
+    const bool unheard = now == standing::dead && reached_[i].empty() && uses_nat(hosts, i, here_);
+    shared_->presence->set_gone(i, !present(now) && !unheard);
     if (on_news_) on_news_(hosts.list[i].name, to_string(now));
   }
   for (std::size_t i = 0; i < members.size(); ++i) counters.members[i] = members[i];
@@ -276,9 +283,8 @@ void membership_actor::judge() {
 /// Such a connection may be relayed, which probes are not. Its heartbeats count in their place.
 bool membership_actor::is_connected_through_nat(std::size_t host) const {
   const auto& each = shared_->between_hosts->each;
-  const auto& listener = shared_->options.hosts.list[std::min(host, shared_->home->here())];
   return host < each.size() && each[host].connected != 0 &&
-         listener.address.find("nat://") != std::string::npos;
+         uses_nat(shared_->options.hosts, host, here_);
 }
 
 std::size_t membership_actor::place(const member_id& who) const {
