@@ -65,6 +65,8 @@ class aggregator {
     std::optional<range_pull> pull;          ///< From when the round could close until it does.
     range_result result;
     std::size_t spoilt = 0;  ///< When the pull began.
+    /// The silent senders then, which may speak before it ends. For the report; not saved.
+    std::vector<messages::node_id> spared;
 
     static auto saved_fields(auto& self) {
       return std::tie(self.placeholder, self.hashes, self.dropped, self.pull, self.result,

@@ -84,6 +84,7 @@ void aggregator::begin_pull(messages::time_point now, effects& out) {
       .lag_max = deadline * static_cast<std::int64_t>(plan_->deadlines_missed_max())};
   announced_->pull.emplace(how, std::move(members), now);
   announced_->spoilt = round_.spoilt();
+  announced_->spared = jury_.spared(round_);
   continue_pull(now, out);
 }
 
@@ -150,8 +151,9 @@ void aggregator::drop(messages::node_id member, messages::time_point now) {
 void aggregator::end_pull(jury::verdict decided, effects& out) {
   collecting_ = false;
   auto senders = announced_->pull->senders();
+  auto spared = std::move(announced_->spared);
+  if (spared.empty()) spared = jury_.spared(round_);  // the pull may be from a checkpoint
   announced_.reset();
-  auto spared = jury_.spared(round_);
   for (const auto& update : round_.take()) {
     if (std::ranges::binary_search(senders, update.sender)) continue;
     refused_.push_back({update.sender, messages::refusal::late});
