@@ -1,6 +1,7 @@
 """What the host of isolated code accepts from its sandbox."""
 import json
 import socket
+import threading
 
 import pytest
 
@@ -18,10 +19,14 @@ def framed(value):
         ["bytes", 1 << 40], ["bytes", -1], ["bytes", "a"], ["yours", 0], ["pickle", ""], []))],
     ids=lambda message: message[4:40].hex())
 def test_a_malformed_message_ends_the_channel(message):
+    before = set(threading.enumerate())
     near, far = socket.socketpair()
     with near, far, pytest.raises(ValueError):
         far.sendall(message)
         Host(near, {"kind": "client"}).listen()
+    for worker in set(threading.enumerate()) - before:
+        worker.join(60)
+        assert not worker.is_alive()
 
 
 @pytest.mark.parametrize("kind, name", [("client", "make_key"), ("client", "load_data"),

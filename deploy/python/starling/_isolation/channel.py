@@ -24,7 +24,7 @@ class Channel:
         self._numbers = itertools.count()
         self._waiting: dict[int, queue.SimpleQueue[Any]] = {}
         self._idle: list[queue.SimpleQueue[Any]] = []
-        self._workers = 0
+        self._workers: list[queue.SimpleQueue[Any]] = []
         self._objects: dict[int, Any] = {}  # this side's, which the other knows by number
 
     def serve(self, name: str, arguments: list[Any]) -> Any:
@@ -69,19 +69,22 @@ class Channel:
             return
         except (LookupError, TypeError, RecursionError) as error:
             raise ValueError(f"a malformed message: {error!r}") from None
+        finally:
+            for calls in self._workers:
+                calls.put(None)
 
     def _worker(self) -> queue.SimpleQueue[Any]:
         """The one that has worked last, since PyTorch starts threads for each that calls it."""
         if self._idle:
             return self._idle.pop()
-        self._workers += 1
-        if self._workers > CALLS_MAX:
+        if len(self._workers) >= CALLS_MAX:
             raise ValueError(f"more than {CALLS_MAX} calls at once")
-        calls: queue.SimpleQueue[tuple[int, Any]] = queue.SimpleQueue()
+        calls: queue.SimpleQueue[tuple[int, Any] | None] = queue.SimpleQueue()
+        self._workers.append(calls)
 
         def work() -> None:
-            while True:
-                self._answer(*calls.get(), lambda: self._idle.append(calls))
+            while call := calls.get():
+                self._answer(*call, lambda: self._idle.append(calls))
 
         threading.Thread(target=work, daemon=True, name="starling").start()
         return calls
