@@ -25,6 +25,12 @@ THREE = ("north", "south", "west")
 FORMULA = ("glm", "--formula", "pressure ~ age + weight")
 
 
+def has_user_namespaces():
+    """Isolation needs them; a chroot and most containers forbid them."""
+    return subprocess.run(["unshare", "--map-root-user", "--pid", "--fork", "--mount-proc", "true"],
+                          check=False).returncode == 0
+
+
 def until(probe, seconds=120, pause=0.02):
     deadline = time.monotonic() + seconds
     while not (found := probe()):
@@ -100,7 +106,7 @@ class Consortium(unittest.TestCase):
         table = ROOT / f"examples/hospitals/data/{name if name in THREE else 'north'}.csv"
         factors = {"factors": {"sugar": 0.0555}} if name == "south" else {}
         if name not in self.programs:
-            policy.setdefault("isolation", "required")
+            policy.setdefault("isolation", "required" if has_user_namespaces() else "off")
         (self.folder / "next.yaml").write_text(json.dumps({
             "datasets": {"patients": {"path": str(table), **factors, **dict(data)}}, **dict(more),
             "policy": {"researchers": ["lab"], "approve": "automatic", "python": str(PYTHON),

@@ -171,10 +171,7 @@ def test_what_cannot_work_is_rejected(folder, flag, status, words):
 @pytest.mark.filterwarnings("ignore")
 def test_a_federation_gives_the_same_model_and_the_figures_that_may_leave(folder):
     here = folder.run("--report", "run")
-    # Isolation needs user namespaces, which a chroot and most containers forbid.
-    forbidden = subprocess.run(["unshare", "--map-root-user", "--pid", "--fork", "--mount-proc",
-                                "true"], check=False).returncode
-    with folder.federation(isolation="off" if forbidden else "required") as sites:
+    with folder.federation() as sites:
         lab = Federation(sites.folder / "lab")
         run = sites.train("--config", "name=a text")
         assert sites.verified(run)["status"] == "intact"
