@@ -75,13 +75,14 @@ def test_two_sites_of_two_ranks_equal_two_plain_sites(folder, parallel, strategy
 def test_isolated_ranks_equal_plain_sites(tmp_path):
     folder = Folder(tmp_path, "loop_script.py", (1, 1))
     plain = folder.run()
-    with folder.federation(ranks=2) as sites:
+    with folder.federation(ranks=2, isolation="required") as sites:
         figures = sites.verified(sites.train("--config=parallel=ddp"))["figures"]
     assert figures["loss"] == pytest.approx(plain["loss"], abs=1e-5)
 
 
 def test_an_isolated_member_trains_privately_and_is_charged(tmp_path):
-    with Folder(tmp_path, "loop_script.py", (1, 1)).federation({"epsilon": 5}) as sites:
+    folder = Folder(tmp_path, "loop_script.py", (1, 1))
+    with folder.federation({"epsilon": 5}, isolation="required") as sites:
         (sites.folder / "client/client.py").write_text(
             "import torch\nfrom torch import nn\nfrom starling.pytorch import Member\n"
             + inspect.getsource(member) + "def make_client(path, config): return member(0)\n")
