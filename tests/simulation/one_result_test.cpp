@@ -72,6 +72,28 @@ TEST_CASE("one result: the record and a warning name a site that is lost") {
   CHECK(std::ranges::count(results, stop_reason::hosts_gone, &run_result::stopped_by) == 2);
 }
 
+TEST_CASE("one result: rounds wait for a returning site that hosts.minimum needs") {
+  using kind = actors::host_fault::kind;
+  for (const std::string settings :
+       {"topology.kind=mesh", "topology.kind=star", "topology.kind=mesh; coordination.mode=vote",
+        "topology.kind=star; secure_aggregation.enabled=true"}) {
+    for (const auto away : {200ms, 4000ms}) {
+      CAPTURE(settings);
+      CAPTURE(away.count());
+      auto drawn = written_scenario(settings + "; swarm.nodes=4; rounds.max=40", {1, 1, 1, 1});
+      drawn.options.hosts.minimum = 4;
+      drawn.host_faults = {{kind::restart, 2, 600ms, away}};
+      const auto result = common_result(drawn, 4);
+      // A restart loses the keys of the secure sum in progress, which then has a dropout.
+      const std::size_t dropouts = drawn.options.secure_aggregation.enabled ? 1 : 0;
+      CHECK(result.agreed.value().record.sites.at(2).rounds == 40 - dropouts);
+      CHECK(std::ranges::count(result.warnings,
+                               "the run went on with fewer sites: c (39 of 40 rounds)") ==
+            dropouts);
+    }
+  }
+}
+
 TEST_CASE("one result: the record has the rounds of a site whose aggregator is lost") {
   auto drawn = written_scenario(
       "topology.kind=hierarchical; topology.branching=3; swarm.nodes=9; rounds.quorum=0.6",

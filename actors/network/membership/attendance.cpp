@@ -188,11 +188,15 @@ void attendance::judge(time_point now, notices& out) {
 
 bool attendance::is_needed(std::size_t host) const {
   std::size_t others = 0;
+  std::size_t sites = 0;
   for (std::size_t i = 0; i < peers_.size(); ++i) {
-    if (i == options_.here || (i != host && options_.speaks_with[i] && !peers_[i].gone))
-      others += options_.nodes[i];
+    if (i != options_.here && (i == host || !options_.speaks_with[i] || peers_[i].gone)) continue;
+    others += options_.nodes[i];
+    if (i < options_.sites.size()) sites += options_.sites[i];
   }
-  return others < options_.nodes_min || options_.holds_stages;
+  const bool counts_sites = std::ranges::find(options_.above, true) == options_.above.end();
+  return others < options_.nodes_min || (counts_sites && sites < options_.sites_min) ||
+         options_.holds_stages;
 }
 
 /// One that has come back counts once it has said how far it is: until then it may be that this

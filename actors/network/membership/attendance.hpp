@@ -110,7 +110,7 @@ class attendance {
             run_cause cause = run_cause::host_left);
   void welcome(std::size_t host, notices& out);
   void judge(messages::time_point now, notices& out);
-  /// Whether the rule lacks updates without the nodes of `host`.
+  /// Whether the rule lacks updates, or the run lacks sites, without `host`.
   [[nodiscard]] bool is_needed(std::size_t host) const;
   [[nodiscard]] bool is_there(std::size_t host) const;
   /// Whether those who are there, and those who may come back if `hopeful`, can go on.

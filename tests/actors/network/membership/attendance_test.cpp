@@ -69,6 +69,25 @@ TEST_CASE("a host is gone, and a round held, as long as one lookout says so") {
   CHECK_FALSE(seen.held());
 }
 
+TEST_CASE("a restarted site is awaited at once if there are too few sites without it") {
+  for (const std::size_t minimum : {3U, 4U}) {
+    for (const auto away : {1s, 10s}) {
+      auto o = four_hosts(0);
+      o.sites = {1, 1, 1, 1};
+      o.sites_min = minimum;
+      o.catches_up = true;
+      auto a = begun(o);
+      (void)a.lost(1, start);
+      (void)a.wake(start + away);
+      CHECK(a.held() == (minimum == 4));
+      (void)a.connected(1, start + away);
+      (void)a.heard(1, {host_phase::ready, false, {}}, start + away);
+      CHECK_FALSE(a.held());
+      CHECK(a.gone(1) == (minimum == 3));
+    }
+  }
+}
+
 TEST_CASE("a connection that is soon made again changes nothing") {
   auto a = begun(four_hosts(0));
   const auto told = a.lost(1, start + 1s);
