@@ -50,8 +50,9 @@ notice_actor::behavior_type notice_actor::make_behavior() {
           names += (names.empty() ? "" : ", ") + wires_->shared->options.hosts.list[i].name;
         }
         tell_it(messages::failure{"no description has arrived of the data of " + names +
-                                  " (not reached, or rejected as reported above); the others are "
-                                  "too few for rounds.quorum or hosts.minimum"});
+                                  " (not reached within hosts.start_within, or rejected as "
+                                  "reported above); the others are too few for rounds.quorum or "
+                                  "hosts.minimum"});
       },
   };
 }

@@ -290,8 +290,8 @@ std::string unlabelled_rows(const table_values& table, std::size_t label, std::s
   for (std::size_t row = 0; row < end; ++row) {
     if (std::isnan(table.at(row, label))) lines.push_back(table.lines.at(row));
   }
-  return "left out: " + std::to_string(lines.size()) + " rows without a label, on " +
-         lines_text(lines);
+  return "left out: " + std::to_string(lines.size()) + (lines.size() == 1 ? " row" : " rows") +
+         " without a label, on " + lines_text(lines);
 }
 
 std::optional<data_error> check_example_size(const starling::dataset::csv& options,

@@ -98,7 +98,7 @@ TEST_CASE("table examples: classes are numbered in sorted order, numbers by valu
 TEST_CASE("table examples: rows without a label are left out, and said") {
   const auto data = examples("x,y\n1,a\n2,\n3,b\n4,a\n", {.test_fraction = 0});
   CHECK(data.train->size() == 3);
-  CHECK(data.remarks == words{"left out: 1 rows without a label, on line 3"});
+  CHECK(data.remarks == words{"left out: 1 row without a label, on line 3"});
 }
 
 TEST_CASE("table examples: a class with one row may be a slip, and is named") {
