@@ -192,7 +192,7 @@ class Consortium(unittest.TestCase):
         self.configure(site, data, more, **policy, projects={
             name: {"datasets": ["patients"], **grant} for name, grant in projects.items()})
         text = (self.folder / site / "site.yaml").read_text()
-        until(lambda: self.record(site, "policy")[-1]["content"] == text)
+        until(lambda: [entry["content"] for entry in self.record(site, "policy")[-1:]] == [text])
         until(lambda: any(one["name"] == site and set(one["projects"]) == set(projects)
                           for one in self.http("sites")["sites"]))
 
