@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Projects, the sites' records, and deletion. Usage: projects_test.py STARLING"""
 import json
+import os
 import shutil
 
 import consortium
@@ -26,8 +27,9 @@ class Projects(consortium.Consortium):
             self.grant(site, {"heart": {**AUTOMATIC, **grant}})
 
     def remains(self, site):
-        files = self.run_program("find", site, "-ignore_readdir_race", "-type", "f").split()
-        return {file.split("/")[1] for file in files} - OF_THE_SITE
+        # The site may be deleting: os.walk skips a folder that disappears while it is listed.
+        return {entry.name for entry in (self.folder / site).iterdir()
+                if entry.is_file() or any(files for _, _, files in os.walk(entry))} - OF_THE_SITE
 
     def test_two_projects_share_three_sites_and_each_record_tells_the_story(self):
         self.with_heart(THREE)
