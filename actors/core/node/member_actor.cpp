@@ -163,6 +163,10 @@ void member_actor<Core>::carry_out(effects& todo) {
     trace(*wires_->shared, clock(), id_, 100 + static_cast<std::uint64_t>(report.what),
           report.round.value);
     report.bytes = std::exchange(sent_bytes_, 0);
+    if (id_.value >= wires_->shared->graph->nodes()) {
+      const auto& counters = *wires_->shared->counters;
+      report.totals = process_totals{counters.bytes_sent, counters.samples_worked};
+    }
     send_report(std::move(report));
   }
   for (auto& range : todo.sent_ahead) {

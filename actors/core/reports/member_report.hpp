@@ -44,6 +44,12 @@ struct commitment {
   static auto saved_fields(auto& self) { return std::tie(self.model, self.term); }
 };
 
+/// What all members of a process have sent and computed so far.
+struct process_totals {
+  std::uint64_t bytes = 0;
+  std::uint64_t worked = 0;
+};
+
 /// What a member tells the swarm's monitor when a round ends for it. Stays in the process.
 struct member_report {
   enum class kind : unsigned char {
@@ -86,6 +92,8 @@ struct member_report {
   std::shared_ptr<const root_state> replica{};  ///< An aggregator's part, with backup roots.
   /// Continues a large `state`. A run that takes snapshots has none.
   std::shared_ptr<optimizers::state_file> state_rest{};
+  /// Of an aggregator, when it reports: the monitor may read this rounds later. Not in snapshots.
+  std::optional<process_totals> totals{};
 
   static auto saved_fields(auto& self) {
     return std::tie(self.member, self.round, self.what, self.accepted, self.bytes, self.worked,

@@ -238,3 +238,21 @@ TEST_CASE("training: a table with other columns or classes does not resume") {
       on_table("age,size,kind", "elm").resume(here / "half").run(),
       doctest::Contains(R"(class 2 is "oak" in the checkpoint and "elm" in the data)"));
 }
+
+TEST_CASE("training: a tree on threads counts each round's evaluations as on virtual time") {
+  for (const auto& tree :
+       {four().topology(topology::star{}), four().topology(topology::hierarchical{2, 2})}) {
+    const auto search = [&tree] {
+      return tree.build()
+          .minimise(objective::function{"rastrigin", 2}, strategy::pso{})
+          .max_rounds(300);
+    };
+    const auto exact = search().virtual_time().run().per_round;
+    const auto threaded = search().threads(2).run().per_round;
+    REQUIRE(threaded.size() == 300);
+    for (std::size_t i = 0; i < threaded.size(); ++i) {
+      CHECK(threaded[i].evaluations == exact.at(i).evaluations);
+      CHECK(threaded[i].bytes > 0);
+    }
+  }
+}

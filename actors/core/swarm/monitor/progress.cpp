@@ -112,7 +112,10 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
     }
   }
   if (tree()) {
-    if (root && r != nullptr) r->passed = std::max<std::size_t>(live(), 1);
+    if (root && r != nullptr) {
+      r->passed = std::max<std::size_t>(live(), 1);
+      r->totals = report.totals;
+    }
   } else if (node) {
     pass(report.member, number);
   }
@@ -397,9 +400,12 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
   report.bytes = r.bytes;
   if (tree()) {
     // Leaves do not report; but when the root closes a round, nothing of the next has been sent.
-    const auto bytes = plan_->counters->bytes_sent.load(std::memory_order_relaxed);
+    const auto totals = r.totals.value_or(
+        process_totals{plan_->counters->bytes_sent, plan_->counters->samples_worked});
+    // A change of root reads the counters itself, and may be ahead of the report.
+    const auto bytes = std::max(totals.bytes, bytes_before_);
     report.bytes = bytes - std::exchange(bytes_before_, bytes);
-    const auto worked = plan_->counters->samples_worked.load(std::memory_order_relaxed);
+    const auto worked = std::max(totals.worked, worked_before_);
     if (plan_->objective) report.evaluations = worked - std::exchange(worked_before_, worked);
   } else if (plan_->objective) {
     report.evaluations = r.worked;

@@ -107,6 +107,7 @@ class progress {
     // A snapshot has these after all `saved_fields`.
     std::uint64_t used = 0;                   ///< Updates that a rule used, at any level.
     std::vector<messages::node_id> silent{};  ///< Whom any member did without, ascending.
+    std::optional<process_totals> totals{};   ///< When the root closed it. Not in snapshots.
 
     static auto saved_fields(auto& self) {
       return std::tie(self.passed, self.away, self.reports, self.lost, self.accepted, self.bytes,

@@ -154,6 +154,21 @@ TEST_CASE("a tree's round closes when its root says so, in whatever state the le
   CHECK(number(run.result(zero).model) == 4);
 }
 
+TEST_CASE("a tree's round has its own bytes, however far the root is ahead of the monitor") {
+  const auto plan = plan_of(topology::star{}, 2, 9);
+  progress run(plan, zero);
+  plan->counters->bytes_sent = 1000;
+  const auto bytes_of = [&run](std::uint64_t round, std::optional<actors::process_totals> totals) {
+    auto root = about(2, round);
+    root.totals = totals;
+    return run.add(root, zero).at(0).bytes;
+  };
+  CHECK(bytes_of(1, {{.bytes = 100}}) == 100);
+  CHECK(bytes_of(2, {{.bytes = 350}}) == 250);
+  CHECK(bytes_of(3, std::nullopt) == 650);  // from a snapshot
+  CHECK(bytes_of(4, {{.bytes = 900}}) == 0);
+}
+
 TEST_CASE("a tree's checkpoint is its root's state and those of all who work") {
   const auto plan = plan_of(topology::star{}, 3, 9);
   plan->options.population.spawn = {{{2}, {5}}};  // idle until then
