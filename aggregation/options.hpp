@@ -46,11 +46,26 @@ struct geometric_median {
   double smoothing = 0.1;      ///< With a fixed number of steps: no distance counts as less.
 };
 struct centered_clipping {
-  double radius = 10;          ///< tau: how far one proposal pulls at most.
-  std::size_t iterations = 1;  ///< L.
+  static constexpr double default_radius = 10;
+  /// Stands for `default_radius` where none is stated. It is the next double, because programs
+  /// read `radius` as a number, and a stated 10 must differ from it.
+  static constexpr double unstated_radius = 0x1.4000000000001p3;
+
+  double radius = unstated_radius;  ///< tau: how far one proposal pulls at most.
+  std::size_t iterations = 1;       ///< L.
   std::size_t byzantine_max = 0;
-  /// tau is the median distance, if that is smaller. None: in a swarm with the default `radius`.
+  /// tau is the median distance, if that is smaller. None: in a swarm that states no `radius`.
   std::optional<bool> derive_radius{};
+
+  [[nodiscard]] constexpr bool states_radius() const { return radius != unstated_radius; }
+  [[nodiscard]] constexpr double radius_max() const {
+    return states_radius() ? radius : default_radius;
+  }
+  /// Whether `states_radius` alone decides if the radius is derived. The values of the keys do not
+  /// show that, so checkpoints and hosts record it separately. Release 0.4.0 derived it either way.
+  [[nodiscard]] constexpr bool has_default_values() const {
+    return !derive_radius && radius_max() == default_radius;
+  }
 };
 struct mda {
   std::size_t byzantine_max = 0;

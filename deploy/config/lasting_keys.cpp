@@ -5,6 +5,8 @@
 #include <set>
 #include <string_view>
 
+#include "deploy/config/editions.hpp"
+
 namespace starling::deploy {
 namespace {
 
@@ -111,6 +113,7 @@ bool was_there_first(const key& one) {
 }
 
 bool holds_default(const key& one, const swarm_options& options) {
+  if (one.path == edition_path) return true;
   if (one.required) return false;
   const key* chooser = one.chooses() || one.chooser.empty() ? nullptr : find_key(one.chooser);
   const std::string kind = chooser == nullptr ? "" : chooser->write(options).value_or("");

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "deploy/config/combinations.hpp"
+#include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/overrides.hpp"
 
@@ -21,7 +22,8 @@ key unless its default is shown as *required*.
 - `starling config PRESET --print` prints all effective values.
 - `starling help KEY` describes one key or section.
 
-This page explains the [syntax](#syntax), lists the keys of each section, and ends with the
+This page explains the [syntax](#syntax), lists the keys of each section and the defaults that
+[editions](#editions) change, and ends with the
 [combinations](#combinations) of settings that are rejected or have no effect.
 
 | Section | Contents |
@@ -203,7 +205,7 @@ std::string reference_markdown() {
     }
     text += below;
   }
-  return text + combinations_markdown();
+  return text + editions_markdown() + combinations_markdown();
 }
 
 }  // namespace starling::deploy

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "aggregation/catalogue/rules.hpp"
+#include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/key_registry.hpp"
 #include "deploy/config/lasting_keys.hpp"
@@ -225,6 +226,21 @@ problem apply_overrides(std::vector<setting>& all, std::span<const override_valu
   return wrong;
 }
 
+/// `radius: 10` with `derive_radius: auto` is how the default is printed, so it states no radius.
+void read_printed_radius(const std::vector<setting>& all, swarm_options& options) {
+  auto* clipping = std::get_if<rule::centered_clipping>(&options.aggregation.rule);
+  if (clipping == nullptr || !clipping->has_default_values()) return;
+  const auto rank_of = [&](std::string_view path) {
+    int rank = -1;
+    for (const setting& s : all) {
+      if (s.what->path == path) rank = s.rank;
+    }
+    return rank;
+  };
+  if (rank_of("aggregation.derive_radius") >= rank_of("aggregation.radius"))
+    clipping->radius = rule::centered_clipping::unstated_radius;
+}
+
 privacy_options::mention privacy_mention(const swarm_file& file) {
   using mention = privacy_options::mention;
   if (file.positions.contains("privacy.epsilon")) return mention::section;
@@ -269,6 +285,10 @@ messages::result<swarm_file, config_error> read_swarm_document(
   file.options.rounds.quorum_given = file.positions.contains("rounds.quorum");
   file.options.rounds.deadline_given = file.positions.contains("rounds.deadline");
   file.options.script.steps_given = file.positions.contains("strategy.local_steps");
+  read_printed_radius(all, file.options);
+  file.options.edition.stated_sections.clear();
+  for (const setting& s : all) file.options.edition.stated_keys.push_back(s.what->path);
+  apply_edition(file.options);
   return file;
 }
 
@@ -316,6 +336,10 @@ std::vector<const key*> keys_to_write(const swarm_options& options) {
 /// Whether the key is not set, and setting it to its default would change the run.
 bool is_better_unset(const key& one, const swarm_options& options) {
   const auto& rounds = options.rounds;
+  if (one.path == "aggregation.derive_radius") {
+    const auto* clipping = std::get_if<rule::centered_clipping>(&options.aggregation.rule);
+    return clipping != nullptr && clipping->has_default_values() && clipping->states_radius();
+  }
   if (one.path == "rounds.deadline")
     return !rounds.deadline_given && rounds.deadline == round_options{}.deadline;
   if (one.path == "strategy.local_steps")

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/core/swarm/prepare.hpp"
+#include "deploy/config/editions.hpp"
 #include "deploy/config/overrides.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
@@ -24,6 +25,7 @@ swarm_options read_swarm(const std::filesystem::path& file, const std::vector<st
   }
   auto read = deploy::read_swarm_file(file, overrides);
   if (!read) throw refuse(read.error());
+  deploy::mark_all_stated(read->options);
   return std::move(read->options);
 }
 

@@ -19,6 +19,7 @@
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
 #include "actors/network/host/wire/address.hpp"
+#include "actors/network/host/wire/admission.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
@@ -223,6 +224,7 @@ void bind_settings(const host_flags& flags, const actors::plan& run, actors::hos
     tell(host, keys);
   };
   auto& binding = into.binding.emplace(binding_settings(run.options));
+  actors::add_radius_setting(run.options.aggregation, binding);
   if (run.reinforcement)
     binding["the environment"] = run.environment_description + run.environment_keys;
   if (!flags.invitation.empty()) return;  // a guest takes the model as it finds it

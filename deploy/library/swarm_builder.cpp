@@ -1,6 +1,7 @@
 #include "deploy/library/swarm_builder.hpp"
 
 #include "actors/core/compatibility/swarm_facts.hpp"
+#include "deploy/config/editions.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/whole_run.hpp"
 
@@ -14,6 +15,7 @@ template <class Option, class Own, class Place>
 void choose(std::variant<Option, Own> choice, swarm_options& options, const char* section,
             Option& option, Place& own) {
   options.own.erase(section);
+  deploy::mark_section_stated(options, section);
   if (auto* named = std::get_if<Option>(&choice)) {
     option = std::move(*named);
   } else {
@@ -61,6 +63,7 @@ training swarm::learn(environment_choice where, strategy::options how) const {
   options.environment = environment::none{};
   choose(std::move(where), options, "environment", options.environment, own.environment);
   options.own.erase("strategy");
+  deploy::mark_section_stated(options, "strategy");
   options.strategy = std::move(how);
   return make(std::move(options), std::move(own));
 }
@@ -92,14 +95,24 @@ training swarm::compute(std::shared_ptr<const actors::program_inputs> inputs) co
   return make(options_, std::move(own));
 }
 
-swarm_builder::swarm_builder() = default;
-swarm_builder::swarm_builder(swarm_options options) : options_(std::move(options)) {}
+swarm_builder::swarm_builder() {
+  options_.edition.stated_sections.clear();
+}
+swarm_builder::swarm_builder(swarm_options options) : options_(std::move(options)) {
+  deploy::mark_all_stated(options_);
+}
 swarm_builder::swarm_builder(const swarm_builder&) = default;
 swarm_builder::swarm_builder(swarm_builder&&) noexcept = default;
 swarm_builder& swarm_builder::operator=(const swarm_builder&) = default;
 swarm_builder& swarm_builder::operator=(swarm_builder&&) noexcept = default;
 swarm_builder::~swarm_builder() = default;
 
+swarm_builder swarm_builder::edition(unsigned number) && {
+  return std::move(edition(number));
+}
+swarm_builder swarm_builder::host_list(std::vector<host_options> list) && {
+  return std::move(host_list(std::move(list)));
+}
 swarm_builder swarm_builder::name(std::string value) && {
   return std::move(name(std::move(value)));
 }
@@ -178,6 +191,14 @@ swarm_builder swarm_builder::hosts(hosts_options value) && {
   return std::move(hosts(std::move(value)));
 }
 
+swarm_builder& swarm_builder::edition(unsigned number) & {
+  options_.edition.number = number;
+  return *this;
+}
+swarm_builder& swarm_builder::host_list(std::vector<host_options> list) & {
+  options_.hosts.list = std::move(list);
+  return *this;
+}
 swarm_builder& swarm_builder::name(std::string value) & {
   options_.name = std::move(value);
   return *this;
@@ -191,107 +212,130 @@ swarm_builder& swarm_builder::seed(std::uint64_t value) & {
   return *this;
 }
 swarm_builder& swarm_builder::topology(topology::options value) & {
+  deploy::mark_section_stated(options_, "topology");
   options_.topology = std::move(value);
   options_.own.erase("topology");
   own_.graph = nullptr;
   return *this;
 }
 swarm_builder& swarm_builder::topology(std::shared_ptr<const actors::topology> own) & {
+  deploy::mark_section_stated(options_, "topology");
   options_.own.erase("topology");
   own_.graph = std::move(own);
   return *this;
 }
 swarm_builder& swarm_builder::aggregation(aggregation_options value) & {
+  deploy::mark_section_stated(options_, "aggregation");
   options_.aggregation = std::move(value);
   own_.rules = nullptr;
   return *this;
 }
 swarm_builder& swarm_builder::aggregation(rule::options value) & {
+  deploy::mark_section_stated(options_, "aggregation");
   options_.aggregation.rule = std::move(value);
   own_.rules = nullptr;
   return *this;
 }
 swarm_builder& swarm_builder::aggregation(std::function<std::unique_ptr<aggregation::rule>()> own,
                                           std::size_t byzantine_max) & {
+  deploy::mark_section_stated(options_, "aggregation");
   own_.rules = std::move(own);
   own_.byzantine = byzantine_max;
   return *this;
 }
 swarm_builder& swarm_builder::server(server::options value) & {
+  deploy::mark_section_stated(options_, "server");
   options_.server.step = value;
   own_.server = nullptr;
   return *this;
 }
 swarm_builder& swarm_builder::server(std::shared_ptr<const optimizers::server_step> own) & {
+  deploy::mark_section_stated(options_, "server");
   own_.server = std::move(own);
   return *this;
 }
 swarm_builder& swarm_builder::secure_aggregation(secure_aggregation_options value) & {
+  deploy::mark_section_stated(options_, "secure_aggregation");
   options_.secure_aggregation = value;
   return *this;
 }
 swarm_builder& swarm_builder::exchange(exchange_options value) & {
+  deploy::mark_section_stated(options_, "exchange");
   options_.exchange = std::move(value);
   return *this;
 }
 swarm_builder& swarm_builder::links(link::in_process value) & {
+  deploy::mark_section_stated(options_, "links");
   options_.emulate = std::move(value.emulate);
   links_ = nullptr;
   return *this;
 }
 swarm_builder& swarm_builder::links(transports::link_factory own) & {
+  deploy::mark_section_stated(options_, "links");
   links_ = std::move(own);
   return *this;
 }
 swarm_builder& swarm_builder::rounds(round_options value) & {
+  deploy::mark_section_stated(options_, "rounds");
   options_.rounds = value;
   return *this;
 }
 swarm_builder& swarm_builder::adversaries(std::size_t count, attack::options how) & {
+  deploy::mark_section_stated(options_, "adversaries");
   options_.adversaries = {count, how};
   own_.attack = nullptr;
   return *this;
 }
 swarm_builder& swarm_builder::adversaries(std::size_t count,
                                           std::shared_ptr<const aggregation::attack> own) & {
+  deploy::mark_section_stated(options_, "adversaries");
   options_.adversaries.count = count;
   own_.attack = std::move(own);
   return *this;
 }
 swarm_builder& swarm_builder::faults(fault_options value) & {
+  deploy::mark_section_stated(options_, "faults");
   options_.faults = std::move(value);
   return *this;
 }
 swarm_builder& swarm_builder::evaluation(evaluation_options value) & {
+  deploy::mark_section_stated(options_, "evaluation");
   options_.evaluation = value;
   return *this;
 }
 swarm_builder& swarm_builder::supervision(supervision_options value) & {
+  deploy::mark_section_stated(options_, "supervision");
   options_.supervision = value;
   return *this;
 }
 swarm_builder& swarm_builder::coordination(coordination_options value) & {
+  deploy::mark_section_stated(options_, "coordination");
   options_.coordination = value;
   return *this;
 }
 swarm_builder& swarm_builder::heartbeat(heartbeat_options value) & {
+  deploy::mark_section_stated(options_, "heartbeat");
   options_.heartbeat = value;
   return *this;
 }
 swarm_builder& swarm_builder::privacy(privacy_options value) & {
+  deploy::mark_section_stated(options_, "privacy");
   options_.privacy = std::move(value);
   return *this;
 }
 swarm_builder& swarm_builder::compliance(compliance_options value) & {
+  deploy::mark_section_stated(options_, "compliance");
   options_.compliance = std::move(value);
   return *this;
 }
 swarm_builder& swarm_builder::hosts(hosts_options value) & {
+  deploy::mark_section_stated(options_, "hosts");
   options_.hosts = std::move(value);
   return *this;
 }
 
 swarm_builder& swarm_builder::split(split_options value) & {
+  deploy::mark_section_stated(options_, "split");
   options_.split = std::move(value);
   if (options_.split.enabled() && options_.topology.index() == swarm_options().topology.index())
     options_.topology = starling::topology::mesh{};
@@ -304,9 +348,12 @@ swarm_builder swarm_builder::split(split_options value) && {
 
 swarm swarm_builder::build() const {
   deploy::check_bounds(options_);
-  if (options_.program.enabled()) return {options_, own_, links_};  // its run checks the rest
+  auto effective = options_;
+  deploy::apply_edition(effective, {.own_topology = own_.graph != nullptr});
+  if (options_.program.enabled())
+    return {std::move(effective), own_, links_};  // its run checks the rest
   // `train` and `minimise` may replace the task, so the swarm is checked with the default one.
-  auto options = options_;
+  auto options = effective;
   for (const auto* section : {"model", "strategy", "data", "objective"}) options.own.erase(section);
   options.strategy = strategy::sgd{};
   options.objective = objective::none{};
@@ -314,7 +361,7 @@ swarm swarm_builder::build() const {
   options.environment = environment::none{};
   const auto own = deploy::plug_ins_for(options, own_);
   actors::plan_swarm(std::move(options), own, {.known = actors::run_context::stage::swarm});
-  return {options_, own_, links_};
+  return {std::move(effective), own_, links_};
 }
 
 }  // namespace starling

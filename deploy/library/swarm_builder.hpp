@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "actors/core/plan/plug_ins.hpp"
 #include "actors/core/plan/swarm_options.hpp"
@@ -86,6 +87,9 @@ class swarm_builder {
   swarm_builder& operator=(swarm_builder&&) noexcept;
   ~swarm_builder();
 
+  /// The table of defaults for what no other step sets; use 2 in a new program. A struct sets all
+  /// its members, except an empty `std::optional`.
+  swarm_builder& edition(unsigned number) &;
   swarm_builder& name(std::string value) &;
   swarm_builder& nodes(std::size_t count) &;
   swarm_builder& seed(std::uint64_t value) &;
@@ -113,6 +117,8 @@ class swarm_builder {
   swarm_builder& heartbeat(heartbeat_options value) &;
   /// The processes that the swarm spans; each says with `training::as_host` which it is.
   swarm_builder& hosts(hosts_options value) &;
+  /// Sets only `hosts.list`, and leaves the rest of that section to the edition.
+  swarm_builder& host_list(std::vector<host_options> list) &;
   /// Differential privacy: `privacy({.epsilon = 3, .delta = 1e-5})`.
   swarm_builder& privacy(privacy_options value) &;
   /// Compliance tooling: `compliance({.encrypt = true, .key = "files.key"})`.
@@ -120,6 +126,7 @@ class swarm_builder {
   /// Splits a transformer over the nodes: `split({.parts = 4})`. The topology becomes a mesh.
   swarm_builder& split(split_options value) &;
 
+  swarm_builder edition(unsigned number) &&;
   swarm_builder name(std::string value) &&;
   swarm_builder nodes(std::size_t count) &&;
   swarm_builder seed(std::uint64_t value) &&;
@@ -144,6 +151,7 @@ class swarm_builder {
   swarm_builder supervision(supervision_options value) &&;
   swarm_builder heartbeat(heartbeat_options value) &&;
   swarm_builder hosts(hosts_options value) &&;
+  swarm_builder host_list(std::vector<host_options> list) &&;
   swarm_builder privacy(privacy_options value) &&;
   swarm_builder compliance(compliance_options value) &&;
   swarm_builder split(split_options value) &&;

@@ -1,5 +1,6 @@
 #include "deploy/library/training.hpp"
 
+#include "deploy/config/editions.hpp"
 #include "deploy/library/whole_run.hpp"
 
 namespace starling {
@@ -63,6 +64,7 @@ training& training::collect_metrics(std::shared_ptr<metrics_collector> into) & {
 
 training& training::checkpoint(std::filesystem::path file, std::uint64_t every,
                                std::filesystem::path key) & {
+  deploy::mark_section_stated(options_, "checkpoint");
   options_.checkpoint = {every, std::move(file), std::move(key), {}};
   return *this;
 }

@@ -19,6 +19,7 @@
 #include "actors/core/topology/graph.hpp"
 #include "actors/exchange/shards/exchange_choice.hpp"
 #include "deploy/config/combinations.hpp"
+#include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/extension/extensions.hpp"
@@ -38,6 +39,7 @@
 #include "optimizers/core/machine/cores_driver.hpp"
 #include "optimizers/core/machine/memory.hpp"
 #include "optimizers/core/model_files/model_hashes.hpp"
+#include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/core/models/partial_model.hpp"
 
 namespace starling::deploy {
@@ -114,6 +116,17 @@ bool searches(const swarm_options& options, const actors::plug_ins& own) {
          (!own.strategies && !std::holds_alternative<objective::none>(options.objective));
 }
 
+swarm_use use_of_swarm(const actors::plug_ins& own) {
+  return {.searches = static_cast<bool>(own.objective),
+          .has_rounds = !own.program,
+          .own_topology = own.graph != nullptr};
+}
+
+swarm_options with_edition(swarm_options options, const actors::plug_ins& own) {
+  apply_edition(options, use_of_swarm(own));
+  return options;
+}
+
 /// The options with what `--start-from` brings along.
 swarm_options with_start(swarm_options options, const actors::plug_ins& own,
                          const run_wishes& wishes) {
@@ -131,7 +144,7 @@ swarm_options with_start(swarm_options options, const actors::plug_ins& own,
 }  // namespace
 
 whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wishes)
-    : options_(with_start(std::move(options), own, wishes)),
+    : options_(with_edition(with_start(std::move(options), own, wishes), own)),
       wishes_(std::move(wishes)),
       key_(checked_key_of(options_, wishes_.report.has_value())),
       checkpoints_(usable_store(options_)) {
@@ -139,6 +152,13 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
   if (wishes_.host && !modules().join_hosts)
     throw invalid_swarm("--as", modules().join_hosts.why_missing());
   check_bounds(options_);
+  for (const auto& entry : apply_edition(options_, use_of_swarm(own))) {
+    tell(run_news::kind::warning,
+         "the edition's " + entry +
+             " is not used, because a struct of the program sets all its keys; set the member, or "
+             "use swarm_builder::host_list or a swarm file",
+         {run_cause::ignored_setting, edition_path});
+  }
   reject_outputs_over_inputs(options_, wishes_);
   if (wishes_.metrics || wishes_.collector) add_service(modules().open_metrics);
   recording_ = recorder_options_of(wishes_);
@@ -416,6 +436,12 @@ void whole_run::complete(run_result outcome, bool external) {
     of_swarm.model_hash = result.swarm_model->hash;
     auto bytes = wishes_.model_file(of_swarm);
     if (!bytes.empty()) input_.beside_model[swarm_model_file] = std::move(bytes);
+  }
+  if (const auto& agreed = result.swarm_model; options_.hosts.prefer_swarm_model.value_or(false) &&
+                                               agreed && !agreed->parameters.empty() &&
+                                               agreed->hash != result.model_hash) {
+    input_.beside_model[optimizers::prefer_swarm_model_file] =
+        "This folder stands for swarm_model.safetensors.\n";
   }
   if (wishes_.report && wishes_.report_files) {
     for (auto& [name, bytes] : wishes_.report_files(result))

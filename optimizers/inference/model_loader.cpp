@@ -81,7 +81,7 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
                                                        std::string& name) {
   std::error_code error;
   const bool folder = std::filesystem::is_directory(path, error);
-  const auto file_name = folder ? path / "model.safetensors" : path;
+  const auto file_name = folder ? main_model_file(path) : path;
   name = file_name.string();
   if (const auto first = model_files_in(path).front(); first != file_name) {
     name = first.string();
@@ -92,9 +92,8 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
     }
   }
   if (folder && !std::filesystem::exists(file_name, error)) {
-    return failure{path.string() +
-                   ": holds no model.safetensors, as starling run --report leaves where a model is "
-                   "learned"};
+    return failure{path.string() + ": holds no " + file_name.filename().string() +
+                   ", as starling run --report leaves where a model is learned"};
   }
   const auto bytes = read_whole(file_name);
   if (!bytes) return failure{bytes.error()};
@@ -117,14 +116,14 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   if (file->metadata.contains("parts"))
     return failure{name + ": it is one part of a model; name a folder with all of them"};
   if (const auto agreed = path / "swarm_model.safetensors";
-      folder && std::filesystem::exists(agreed, error)) {
+      folder && agreed != file_name && std::filesystem::exists(agreed, error)) {
     const auto other = read_model_file(agreed, name);
     name = file_name.string();
     if (!other || other->parameters != file->parameters)
       file->warnings.push_back(
           "is this host's own model; for the one that all hosts have signed, "
           "name " +
-          agreed.string());
+          agreed.string() + ", or train with swarm.edition: 2");
   }
   const std::string prefix = name + ": ";
   for (auto& warning : file->warnings) warning.insert(0, prefix);

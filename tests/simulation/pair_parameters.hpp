@@ -210,7 +210,8 @@ inline const std::vector<other_keys> keys_not_tried{
      "hosts.silence_max hosts.queue_max hosts.compression hosts.bandwidth hosts.beacon "
      "hosts.policy hosts.ask_gateway hosts.keep_majority hosts.bans hosts.ban_after "
      "hosts.peers_max hosts.buffer_max hosts.minimum hosts.backup_roots hosts.through_root "
-     "rounds.work_max exchange.send_ahead"},
+     "rounds.work_max exchange.send_ahead hosts.prefer_swarm_model"},
+    {"it only sets other keys; a case of its own pairs it with every feature", "swarm.edition"},
 };
 
 }  // namespace pair_matrix

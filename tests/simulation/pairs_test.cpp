@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
 #include "tests/simulation/pair_parameters.hpp"
 #include "tests/simulation/pair_runs.hpp"
@@ -178,6 +179,37 @@ TEST_CASE("pairs: every feature in every topology") {
   for (const auto& topology : topologies) {
     check_case({&topology});
     for (const auto& f : features) check_case({&topology, &f});
+  }
+}
+
+TEST_CASE("pairs: edition 2 rejects no feature, in one process or between hosts") {
+  const auto rejection = [](swarm_options options, const actors::plug_ins& own, unsigned edition) {
+    options.edition.number = edition;
+    deploy::apply_edition(options);
+    try {
+      actors::plan_swarm(options, own, {});
+    } catch (const invalid_swarm& error) {
+      return std::string(error.what());
+    }
+    return std::string();
+  };
+  for (const auto& topology : topologies) {
+    for (const auto& f : features) {
+      const auto settings = settings_of({&topology, &f});
+      if (!settings) continue;
+      auto options = options_of(*settings);
+      if (!options) continue;
+      INFO(name_of({&topology, &f}));
+      const auto own = plug_ins_of(*options, *settings);
+      for (const std::size_t hosts : {0U, 2U, 40U}) {
+        options->nodes = std::max(options->nodes, hosts);
+        auto& list = options->hosts.list;
+        list.clear();
+        for (std::size_t i = 0; i < hosts; ++i)
+          list.push_back({"h" + std::to_string(i), "", i == 0 ? options->nodes - hosts + 1 : 1});
+        CHECK(rejection(*options, own, 2) == rejection(*options, own, 1));
+      }
+    }
   }
 }
 

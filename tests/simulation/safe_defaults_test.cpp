@@ -6,6 +6,8 @@
 #include "actors/core/compatibility/table.hpp"
 #include "actors/core/control/run_control.hpp"
 #include "actors/core/swarm/prepare.hpp"
+#include "actors/network/host/wire/admission.hpp"
+#include "deploy/config/swarm_file.hpp"
 #include "tests/simulation/written_scenario.hpp"
 
 using namespace starling;
@@ -34,12 +36,55 @@ TEST_CASE("centered clipping derives its default radius, except in a run of an e
   CHECK(fixed.loss > fixed.per_round.at(0).loss);
   CHECK(actors::run_scenario(written_scenario(attacked, {3, 4})).results.at(0).model_hash ==
         derived.model_hash);
+  CHECK(result_with(attacked + "; aggregation.radius=10").model_hash == fixed.model_hash);
+  auto in_code = written_scenario(attacked);
+  in_code.options.aggregation.rule = rule::centered_clipping{.radius = 10};
+  CHECK(actors::run_scenario(in_code).results.at(0).model_hash == fixed.model_hash);
   auto earlier = written_scenario(attacked);
   earlier.tamper = [](actors::plan& run) {
     const actors::checkpoint without_note{};
     actors::restore_rules(run, &without_note);
   };
   CHECK(actors::run_scenario(earlier).results.at(0).model_hash == fixed.model_hash);
+}
+
+TEST_CASE("centered clipping: a printed file and a checkpoint keep whether the radius was stated") {
+  const auto is_stated = [](const aggregation_options& how) {
+    return std::get<rule::centered_clipping>(how.rule).states_radius();
+  };
+  for (const bool stated : {false, true}) {
+    const auto run =
+        prepared_with(std::string("topology.kind=mesh; aggregation.rule=centered_clipping") +
+                      (stated ? "; aggregation.radius=10" : ""))
+            .run;
+    const auto text = deploy::to_yaml(run.options);
+    CHECK((text.find("  radius: 10\n  derive_radius: auto\n") == std::string::npos) == stated);
+    CHECK(is_stated(deploy::read_swarm_text(text, "", "/")->options.aggregation) == stated);
+    const std::vector<deploy::override_value> flag{{"aggregation.radius", "10", "--set"}};
+    CHECK(is_stated(deploy::read_swarm_text(text, "", "/", flag)->options.aggregation));
+    actors::checkpoint saved{};
+    actors::note_rules(run, saved);
+    for (const auto rule : {rule::centered_clipping{}, rule::centered_clipping{.radius = 10}}) {
+      aggregation_options how{.rule = rule};
+      CHECK(actors::restore_radius(how, &saved).empty() == (rule.states_radius() == stated));
+      CHECK(is_stated(how) == stated);
+    }
+  }
+}
+
+TEST_CASE("centered clipping: hosts agree on a stated radius of 10, also with release 0.4.0") {
+  actors::setting_map fixed;
+  actors::setting_map derived;
+  actors::add_radius_setting({.rule = rule::centered_clipping{.radius = 10}}, fixed);
+  actors::add_radius_setting({.rule = rule::centered_clipping{}}, derived);
+  const auto said = actors::announced_settings(fixed);
+  CHECK_FALSE(actors::binding_differences(derived, said).empty());
+  CHECK(actors::share_protocol_v4(fixed, actors::settings_in(said)));
+  const actors::setting_map older{{actors::protocol_v4_setting, "yes"}};
+  CHECK(actors::binding_differences(older, said).empty());
+  CHECK_FALSE(actors::settings_in(said).contains(actors::protocol_v4_setting));
+  CHECK_FALSE(actors::share_protocol_v4(fixed, older));
+  CHECK(actors::share_protocol_v4(derived, older));
 }
 
 TEST_CASE("the threat selects the automatic defence") {

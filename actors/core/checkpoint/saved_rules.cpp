@@ -10,6 +10,7 @@ namespace starling::actors {
 namespace {
 
 constexpr const char* rules_note = "rules";
+constexpr const char* stated_radius_note = "stated radius";
 
 [[noreturn]] void reject_saved_rule(const std::string& why) {
   throw invalid_swarm("--resume", "the checkpoint's aggregation rule: " + why);
@@ -44,10 +45,14 @@ void exchange_rule_numbers(aggregation_options& how,
         if constexpr (requires { rule.coordinates; }) number(rule.coordinates);
         if constexpr (requires { rule.filter; }) number(rule.filter, 1000);
         if constexpr (requires { rule.radius; }) {
+          int derives = rule.states_radius() ? 0 : 2;
+          if (rule.derive_radius) derives = int{*rule.derive_radius};
+          rule.radius = rule.radius_max();
           number(rule.radius);
-          int derives = rule.derive_radius ? int{*rule.derive_radius} : 2;
           number(derives, 2);
           if (derives < 2) rule.derive_radius = derives == 1;
+          if (rule.has_default_values())
+            rule.radius = starling::rule::centered_clipping::unstated_radius;
         }
       },
       how.rule);
@@ -72,6 +77,22 @@ void note_rules(const plan& run, checkpoint& into) {
         how, [&](double& value, double largest) { text << ' ' << std::min(value, largest); });
   }
   into.notes[rules_note] = text.str();
+  const auto* clipping = std::get_if<rule::centered_clipping>(&run.options.aggregation.rule);
+  if (clipping != nullptr && clipping->has_default_values() && clipping->states_radius())
+    into.notes[stated_radius_note] = "yes";
+}
+
+std::string restore_radius(aggregation_options& how, const checkpoint* from) {
+  using rule::centered_clipping;
+  auto* clipping = std::get_if<centered_clipping>(&how.rule);
+  if (from == nullptr || clipping == nullptr || !clipping->has_default_values()) return {};
+  const bool revised = from->note(rules_note).starts_with('1');
+  const bool stated = from->notes.contains(stated_radius_note);
+  if (!revised || stated == clipping->states_radius()) return {};
+  clipping->radius =
+      stated ? centered_clipping::default_radius : centered_clipping::unstated_radius;
+  return std::string("aggregation.radius: the run continues as its checkpoint began, with ") +
+         (stated ? "a fixed radius of 10" : "a derived radius of at most 10");
 }
 
 void restore_rules(plan& run, const checkpoint* from) {

@@ -9,6 +9,10 @@ namespace starling::actors {
 /// Records `plan::revised_rules`, and the rules that a program has set during the run.
 void note_rules(const plan& run, checkpoint& into);
 
+/// Makes centered clipping derive its radius, or not, as it did before the checkpoint. Returns a
+/// warning if that changes `how`. `from` may be null.
+[[nodiscard]] std::string restore_radius(aggregation_options& how, const checkpoint* from);
+
 /// `from` is null in a new run. Throws: invalid_swarm where the note is damaged, or a rule is
 /// unknown.
 void restore_rules(plan& run, const checkpoint* from);

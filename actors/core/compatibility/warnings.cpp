@@ -391,6 +391,10 @@ void warn_of_operation(warning_rows& rows) {
                     if (!keys.empty()) found.key = keys.front();
                     return !keys.empty();
                   }});
+  rows.push_back(
+      {{"hosts.prefer_swarm_model"},
+       {"hosts.agree_on_model: false", [](facts f) { return !f.options.hosts.agree_on_model; }},
+       "there is no agreed model"});
   rows.push_back({{"hosts.compression"},
                   {"hosts.list run in one process",
                    [](facts f) { return !f.options.hosts.list.empty() && !as_host.holds(f); }},

@@ -265,6 +265,8 @@ struct hosts_options {
   std::vector<std::string> backup_roots{};
   bool agree_on_model = false;  ///< The run ends with a `run_result::swarm_model`.
   bool through_root = false;    ///< The hosts of a star connect only to the root's host.
+  /// With `agree_on_model`: the run folder stands for that model. None: for the host's own.
+  std::optional<bool> prefer_swarm_model{};
 };
 
 /// What differential privacy hides.
@@ -355,6 +357,21 @@ struct split_options {
   [[nodiscard]] bool enabled() const { return parts > 1; }
 };
 
+/// Which table of defaults applies, and to which keys; see deploy/config/editions.hpp. A program
+/// chooses it with `swarm_builder::edition`, or in its swarm file.
+struct edition_options {
+  struct applied_default {
+    std::string key, before, value;
+  };
+
+  unsigned number = 1;
+  std::vector<std::string> stated_keys{};
+  /// Those that a program has given as structs, where a stated default looks like no value. An
+  /// empty name stands for all sections.
+  std::vector<std::string> stated_sections{std::string()};
+  std::vector<applied_default> applied{};
+};
+
 struct swarm_options {
   std::string name = "swarm";
   std::size_t nodes = 10;
@@ -397,6 +414,7 @@ struct swarm_options {
   script_options script{};
   std::string data_name{};  ///< `data.name`: the sites' data set, in a file for a federation.
   split_options split{};
+  edition_options edition{};
 };
 
 }  // namespace starling

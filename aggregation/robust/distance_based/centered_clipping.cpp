@@ -55,9 +55,11 @@ tensor towards(const gathering& heard, const tensor& v, tensor mean, double shar
 }  // namespace
 
 centered_clipping::centered_clipping(const starling::rule::centered_clipping& options)
-    : radius_(options.radius),
+    : radius_(options.radius_max()),
       iterations_(std::max<std::size_t>(options.iterations, 1)),
-      derives_radius_(options.derive_radius) {}
+      derives_radius_(options.derive_radius) {
+  if (!derives_radius_ && options.states_radius()) derives_radius_ = false;
+}
 
 /// The numbers of `carried_`.
 std::optional<std::vector<std::byte>> centered_clipping::memory() const {
@@ -85,8 +87,7 @@ messages::result<messages::combination, rule_error> centered_clipping::decide(ga
   std::vector<double> away;
   std::vector<double> clipped(due.size());
   std::vector<double> counted(due.size());  // what v holds of each row
-  const bool derives = derives_radius_.value_or(
-      heard.revised() && radius_ == starling::rule::centered_clipping{}.radius);
+  const bool derives = derives_radius_.value_or(heard.revised());
   double radius = radius_;
   for (std::size_t step = 0; step < iterations_; ++step) {
     away = heard.squared_distances_to(v);

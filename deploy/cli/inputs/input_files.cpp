@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "optimizers/core/model_files/model_hashes.hpp"
+#include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/datasets/array/idx_folder.hpp"
 #include "optimizers/datasets/dictionary/mapping.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
@@ -51,7 +52,7 @@ class input_file_list {
  private:
   static path parameters_file(const path& model) {
     std::error_code absent;
-    return is_directory(model, absent) ? model / "model.safetensors" : model;
+    return is_directory(model, absent) ? optimizers::main_model_file(model) : model;
   }
 
   void add_file(const path& file, state found) {
@@ -100,6 +101,7 @@ class input_file_list {
 
   void add_parameters(const path& model) {
     const auto folder = optimizers::transformers_folder_of(model);
+    add_if_present(model / optimizers::prefer_swarm_model_file);
     if (!folder) return add_required(parameters_file(model));
     for (const auto& file : optimizers::transformers_files(*folder)) add_required(file);
   }

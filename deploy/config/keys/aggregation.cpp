@@ -8,6 +8,19 @@
 namespace starling::deploy {
 namespace {
 
+value<double> clipping_radius() {
+  using rule::centered_clipping;
+  auto how = real<double>({0, float_max, true});
+  how.write = [](double radius) { return printed(centered_clipping{radius}.radius_max()); };
+  how.read = [read = how.read](const node& from, const std::filesystem::path& folder,
+                               double& into) {
+    auto wrong = read(from, folder, into);
+    into = centered_clipping{into}.radius_max();  // no number in a file means "not stated"
+    return wrong;
+  };
+  return how;
+}
+
 /// Where a rule holds f: one without a use for it does where there is a step before it.
 template <class Options>
 auto byzantine_of(Options& o) {
@@ -93,14 +106,15 @@ void add_rule_parameters(std::vector<key>& all) {
                "The lower bound on distances when the number of Weiszfeld iterations is fixed.",
                member, [](auto& r) -> decltype(&r.smoothing) { return &r.smoothing; }));
   all.push_back(held_key({"aggregation.radius", set_by::anybody, hold::all_hosts, scope::training},
-                         real<double>({0, float_max, true}),
+                         clipping_radius(),
                          "The clipping radius (tau), which bounds the influence of one update.",
                          member, [](auto& r) -> decltype(&r.radius) { return &r.radius; }));
   all.push_back(
       held_key({"aggregation.derive_radius", set_by::anybody, hold::all_hosts, scope::training},
                or_word(flag(), "auto", "auto, true, false"),
-               "Clip at the median distance of the updates, if that is less than `radius`. `auto` "
-               "is true if `radius` has its default.",
+               "Clip at the median distance of the updates, if that is less than `radius`. "
+               "Without this key, it is true unless `radius` is set. A stated `auto` is true if "
+               "`radius` is 10.",
                member, [](auto& r) -> decltype(&r.derive_radius) { return &r.derive_radius; }));
   all.push_back(
       make_key({"aggregation.threat", set_by::anybody, hold::all_hosts, scope::training},

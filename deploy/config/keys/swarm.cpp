@@ -1,5 +1,6 @@
 #include <limits>
 
+#include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
@@ -20,6 +21,7 @@ void add_swarm(std::vector<key>& all) {
                          whole<std::uint64_t>(0, std::numeric_limits<std::uint64_t>::max()),
                          "The random seed. All randomness in a run derives from it.",
                          [](auto& o) { return &o.seed; }));
+  all.push_back(edition_key());
 }
 
 void add_topology(std::vector<key>& all) {

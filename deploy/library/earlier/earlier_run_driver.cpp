@@ -59,9 +59,9 @@ std::set<std::string> result_files_in(const std::filesystem::path& folder) {
 
 const std::set<std::string>& run_file_names() {
   static const std::set<std::string> names{
-      "run.json",    "model.safetensors", "held_out.json",          "rounds.csv",
-      "audit.jsonl", "topology.json",     "objective.json",         "results.json",
-      "report.html", "swarm.yaml",        "swarm_model.safetensors"};
+      "run.json",    "model.safetensors", "held_out.json",           "rounds.csv",
+      "audit.jsonl", "topology.json",     "objective.json",          "results.json",
+      "report.html", "swarm.yaml",        "swarm_model.safetensors", "prefer_swarm_model.txt"};
   return names;
 }
 

@@ -37,7 +37,7 @@ messages::result<messages::tensor, std::string> read_flat_parameters(std::filesy
       return messages::failure{std::string(why.what())};
     }
   }
-  if (std::filesystem::is_directory(path, unknown)) path /= "model.safetensors";
+  if (std::filesystem::is_directory(path, unknown)) path = optimizers::main_model_file(path);
   const auto bytes = read_whole(path);
   if (!bytes) return messages::failure{bytes.error()};
   if (messages::is_sealed_file(*bytes)) {

@@ -3,6 +3,7 @@
 
 #include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/saved_rules.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
@@ -67,6 +68,8 @@ data_names whole_run::resume(actors::plug_ins& own) {
   if (!read)
     throw invalid_swarm("--resume", read.error(),
                         {changed ? run_cause::other_checkpoint : run_cause::unspecified});
+  tell(run_news::kind::warning, actors::restore_radius(options_.aggregation, &*read),
+       {run_cause::ignored_setting, "aggregation.radius"});
   own.resumed = std::make_shared<const actors::checkpoint>(*std::move(read));
   return recorded;
 }

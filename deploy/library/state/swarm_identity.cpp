@@ -58,6 +58,8 @@ std::string first_swarm_identity(const swarm_options& options) {
   what.rounds.patience = 0;
   what.rounds.min_delta = 0;
   what.hosts.agree_on_model = false;
+  what.hosts.prefer_swarm_model.reset();
+  what.hosts.return_within = hosts_options{}.return_within;
   what.hosts.through_root = what.exchange.send_ahead = false;
   what.rounds.work_max = round_options{}.work_max;
   what.checkpoint = {};

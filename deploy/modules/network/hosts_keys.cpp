@@ -171,6 +171,12 @@ std::vector<key> host_keys() {
       "of it. In gossip and rings, every host receives the final models of all nodes.",
       [](auto& o) { return &o.hosts.agree_on_model; }));
   all.push_back(
+      make_key({"hosts.prefer_swarm_model", set_by::file, hold::free, scope::training},
+               or_word(flag(), "auto", "auto, true, false"),
+               "With `agree_on_model`: `predict`, `evaluate`, `export` and `--start-from` take the "
+               "agreed model from the run folder, and not the host's own. `auto` is false.",
+               [](auto& o) { return &o.hosts.prefer_swarm_model; }));
+  all.push_back(
       make_key({"hosts.through_root", set_by::file, hold::free, scope::training}, flag(),
                "In a star, each host connects only to the root's host, and not to all others.",
                [](auto& o) { return &o.hosts.through_root; }));

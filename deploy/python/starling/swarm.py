@@ -44,8 +44,9 @@ class Swarm:
 
     Args:
         file: A swarm file. Keywords override its keys.
-        **sections: A dict for each section of docs/reference/swarm-file.md; `nodes`, `seed` and
-            `name` may stand alone. Values may be NumPy numbers, paths and `timedelta`s; None
+        **sections: A dict for each section of docs/reference/swarm-file.md; `edition`, `nodes`,
+            `seed` and `name` may stand alone. Use `edition=2` for a new swarm.
+            Values may be NumPy numbers, paths and `timedelta`s; None
             leaves a key unset. `aggregation["rule"]` may be a function `rule(updates, weights,
             byzantine)`, which gets one row of changes for each node and returns one row.
 

@@ -113,7 +113,7 @@ std::string clipping_warning(const run_result& result) {
   return "secure aggregation has clipped " + std::to_string(clipped) +
          " values of updates, so its means differ from the true ones: raise "
          "secure_aggregation.range, or lower the learning rate; for batch normalisation between "
-         "hosts, set secure_aggregation.wide_statistics";
+         "hosts, set secure_aggregation.wide_statistics, as swarm.edition: 2 does";
 }
 
 std::map<std::string, std::string> privacy_notes(const privacy_summary& privacy) {

@@ -118,11 +118,17 @@ void for_each_shard(const std::vector<parameter_block>& blocks, const tensor_sou
   if (shards.size() > 1) visit(how.stem + ".safetensors.index.json", index.dump(2) + '\n');
 }
 
+fs::path main_model_file(const fs::path& folder) {
+  std::error_code unknown;
+  const bool agreed = exists(folder / prefer_swarm_model_file, unknown);
+  return folder / (agreed ? "swarm_model.safetensors" : "model.safetensors");
+}
+
 std::vector<fs::path> model_files_in(const fs::path& path) {
   std::error_code unknown;
   if (!is_directory(path, unknown)) return {path};
-  const auto single = path / "model.safetensors";
-  if (exists(single, unknown)) return {single};
+  const auto single = main_model_file(path);
+  if (exists(single, unknown) || single.filename() != "model.safetensors") return {single};
   for (const char* prefix : {"model-0", "part-"}) {
     std::vector<fs::path> files;
     for (const auto& entry : fs::directory_iterator(path, unknown)) {

@@ -31,7 +31,13 @@ void for_each_shard(const std::vector<parameter_block>& blocks, const tensor_sou
                     std::map<std::string, std::string> metadata, const sharding& how,
                     const model_file_visitor& visit);
 
-/// A file itself. Of a folder: its model.safetensors, or else its shards, or else its parts. The
+/// A run folder with a file of this name stands for its swarm_model.safetensors.
+inline constexpr const char* prefer_swarm_model_file = "prefer_swarm_model.txt";
+
+/// The model file that a folder stands for, if that is a single one. It need not exist.
+std::filesystem::path main_model_file(const std::filesystem::path& folder);
+
+/// A file itself. Of a folder: its `main_model_file`, or else its shards, or else its parts. The
 /// first one has the model's metadata. Never empty.
 std::vector<std::filesystem::path> model_files_in(const std::filesystem::path& path);
 

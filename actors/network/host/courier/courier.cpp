@@ -199,8 +199,7 @@ void courier::begin() {
   dialer_.connected();
   unanswered_ = false;
   const auto& settings = peer_.settings.binding;
-  if (settings && speaks_v2)
-    announce(settings_topic, to_lines(*settings) + to_lines({{protocol_v4_setting, "yes"}}));
+  if (settings && speaks_v2) announce(settings_topic, announced_settings(*settings));
   binding_ = speaks_v2 && remote_ != relay_.id ? peer_.io->channel_binding(remote_) : std::string();
   if (!binding_.empty()) announce(channel_topic, binding_);
   // A host of an earlier release may wait for this one to speak, so equal marks admit at once.
@@ -232,8 +231,9 @@ bool courier::negotiate(const messages::dispatch& what) {
     const auto& presence = peer_.run->presence;
     if (presence && has_settings) {
       const auto theirs = settings_in(std::string(posted->content.begin(), posted->content.end()));
-      presence->set_protocol(
-          peer_.host, theirs.contains(protocol_v4_setting) ? host_protocol::v4 : host_protocol::v3);
+      presence->set_protocol(peer_.host, share_protocol_v4(*peer_.settings.binding, theirs)
+                                             ? host_protocol::v4
+                                             : host_protocol::v3);
     } else if (presence && presence->protocol(peer_.host) >= host_protocol::v3) {
       presence->set_protocol(peer_.host, host_protocol::v2);
     }

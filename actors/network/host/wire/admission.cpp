@@ -8,6 +8,33 @@
 
 namespace starling::actors {
 
+namespace {
+
+constexpr const char* radius_setting = "the use of aggregation.radius";
+constexpr const char* fixed_radius = "fixed";
+
+bool has_fixed_radius(const setting_map& own) {
+  const auto found = own.find(radius_setting);
+  return found != own.end() && found->second == fixed_radius;
+}
+
+}  // namespace
+
+void add_radius_setting(const aggregation_options& how, setting_map& own) {
+  const auto* clipping = std::get_if<rule::centered_clipping>(&how.rule);
+  if (clipping != nullptr && clipping->has_default_values())
+    own[radius_setting] = clipping->states_radius() ? fixed_radius : "derived";
+}
+
+std::string announced_settings(const setting_map& own) {
+  return to_lines(own) + (has_fixed_radius(own) ? "" : to_lines({{protocol_v4_setting, "yes"}}));
+}
+
+bool share_protocol_v4(const setting_map& own, const setting_map& theirs) {
+  return theirs.contains(radius_setting) ||
+         (!has_fixed_radius(own) && theirs.contains(protocol_v4_setting));
+}
+
 std::string binding_differences(const setting_map& own, std::string_view their_lines) {
   const auto here = settings_in(to_lines(own));
   const auto there = settings_in(their_lines);

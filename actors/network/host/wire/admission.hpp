@@ -14,6 +14,14 @@ inline constexpr std::string_view settings_topic = "starling/settings/1";
 /// Among the settings of a host of that version. Earlier ones take it for a fingerprint.
 inline constexpr const char* protocol_v4_setting = "protocol 4";
 
+/// Adds whether a clipping radius of 10 is fixed or derived, which no key shows.
+void add_radius_setting(const aggregation_options& how, setting_map& own);
+/// What a host says of its settings. With a fixed radius of 10 it omits `protocol_v4_setting`, so
+/// that a host of release 0.4.0 does not derive the radius either.
+[[nodiscard]] std::string announced_settings(const setting_map& own);
+/// Whether both hosts take each other for `host_protocol::v4`.
+[[nodiscard]] bool share_protocol_v4(const setting_map& own, const setting_map& theirs);
+
 /// Names the keys in which two hosts differ; empty where they may train together. A key with a
 /// space, such as "starting model", is a fingerprint, and counts only if both have it.
 std::string binding_differences(const setting_map& own, std::string_view their_lines);

@@ -12,6 +12,7 @@ class Sections(TypedDict, total=False):
     nodes: Optional[SupportsIndex]
     seed: Optional[SupportsIndex]
     name: Optional[str]
+    edition: Optional[SupportsIndex]
     swarm: Section
     topology: Section
     rounds: Section

@@ -8,7 +8,7 @@ from typing import Any, Iterator, Mapping
 
 import numpy as np
 
-SHORTCUTS = ("nodes", "seed", "name")  # keys of the section `swarm`
+SHORTCUTS = ("nodes", "seed", "name", "edition")  # keys of the section `swarm`
 SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "environment", "model",
             "strategy", "data", "aggregation", "server", "exchange", "secure_aggregation",
             "privacy", "adversaries", "links", "population", "checkpoint", "compliance", "faults",

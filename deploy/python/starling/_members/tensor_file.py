@@ -92,6 +92,8 @@ def _joined(path: pathlib.Path, files: list[TensorFile]) -> TensorFile:
 
 def _read_file(file: pathlib.Path) -> TensorFile:
     try:
+        if (file / "prefer_swarm_model.txt").exists():
+            file /= "swarm_model.safetensors"
         if file.is_dir():
             file /= next((one for one in (MODEL_NAME, "adapter_model.safetensors")
                           if (file / one).exists()), MODEL_NAME)

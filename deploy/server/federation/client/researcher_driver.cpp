@@ -13,6 +13,7 @@
 #include "deploy/server/api/url_query.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
 #include "messages/text/hexadecimal.hpp"
+#include "optimizers/core/model_files/sharded_model.hpp"
 
 namespace starling::deploy::federation {
 
@@ -55,8 +56,8 @@ fs::path start_model_in(const fs::path& given) {
   auto file = given;
   if (fs::is_directory(given))
     file /= fs::exists(given / actors::federation::model_files.front())
-                ? actors::federation::model_files.front()
-                : actors::federation::model_files.back();
+                ? optimizers::main_model_file(given).filename()
+                : fs::path(actors::federation::model_files.back());
   require(fs::is_regular_file(file), "--start-from: " + file.string() + ": no such file");
   return file;
 }
@@ -80,7 +81,7 @@ fs::path read_submission(const submission& what, run_plan& plan) {
     plan.kind = "flower";
   } else if (fs::is_directory(file) || file.extension() == ".safetensors") {
     plan.kind = "evaluation";
-    if (fs::is_directory(file)) attached /= "model.safetensors";
+    if (fs::is_directory(file)) attached = optimizers::main_model_file(file);
   } else if (file.extension() == ".onnx") {
     plan.kind = "statistics";
   } else {
@@ -231,6 +232,7 @@ json researcher::sign(const submission& what) {
     for (const auto& value : overrides_of(varied, values)) add_setting(plan, value);
     if (!varied.empty()) plan.label += ' ' + in_words(varied, values);
     choose_sites(what, known.at("sites"), members, plan);
+    resolve_edition(plan);
     if (!seen.insert(as_text(plan)).second) plan.nonce = fresh_id();  // a value is given twice
     plans.push_back(signed_json("plan 1", plan, *self_.key));
     check_plan(run_plan::read(plans.back()));

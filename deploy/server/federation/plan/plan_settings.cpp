@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
 #include "messages/text/printable.hpp"
 #include "optimizers/datasets/columns/cohort.hpp"
@@ -44,7 +45,7 @@ void set_in_plan(run_plan& plan, const std::string& path, const node& value,
     for (const auto& one : value.children) add_config(plan, one.text);
     return;
   }
-  require_submittable(path, place);
+  if (path != edition_path) require_submittable(path, place);  // see `resolve_edition`
   plan.settings[path] = json_of(value);
 }
 
@@ -142,6 +143,18 @@ json swarm_settings(const run_plan& plan, const names& sites) {
     all["data.path"] = "{host}";
   }
   return all;
+}
+
+void resolve_edition(run_plan& plan) {
+  if (!plan.settings.contains(edition_path)) return;
+  const auto options =
+      options_in(plan.trains_in_swarm() ? swarm_settings(plan, plan.sites)
+                                        : json{{edition_path, plan.settings.at(edition_path)}});
+  plan.settings.erase(edition_path);
+  for (const auto& one : options.edition.applied) {
+    if (find_key(one.key)->is_set_by(set_by::plan))
+      add_setting(plan, {one.key, one.value, edition_path});
+  }
 }
 
 swarm_options options_of(const run_plan& plan) {

@@ -18,6 +18,10 @@ void add_config(run_plan& plan, const std::string& setting);
 /// The swarm file of these sites, by dotted keys. Each site adds its addresses and paths.
 json swarm_settings(const run_plan& plan, const names& sites);
 
+/// Replaces `swarm.edition` by those of its values that a plan may set, once the sites are chosen.
+/// Sites accept no edition, so their policies and stewards see every value.
+void resolve_edition(run_plan& plan);
+
 /// Checks all keys and values.
 swarm_options options_of(const run_plan& plan);
 swarm_options options_in(const json& settings);

@@ -1,0 +1,195 @@
+#include "deploy/config/editions.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "deploy/config/combinations.hpp"
+#include "deploy/config/lasting_keys.hpp"
+#include "messages/assertion.hpp"
+
+namespace starling::deploy {
+namespace {
+
+constexpr unsigned latest_edition = 2;
+
+bool has_rounds_between_hosts(const swarm_options& o, swarm_use use) {
+  return !o.hosts.list.empty() && !o.program.enabled() && !o.split.enabled() && use.has_rounds;
+}
+
+/// Agreeing shows each host's models and figures to all, which privacy and secure sums hide.
+bool may_agree_on_model(const swarm_options& o, swarm_use use) {
+  const bool searches = use.searches || !keys_set(o, "objective.kind").empty();
+  return has_rounds_between_hosts(o, use) && !searches &&
+         keys_set(o, "strategy.personal").empty() && !o.privacy.enabled() &&
+         !o.secure_aggregation.enabled;
+}
+
+bool hosts_agree_on_model(const swarm_options& o, swarm_use use) {
+  return has_rounds_between_hosts(o, use) && o.hosts.agree_on_model;
+}
+
+bool is_large_plain_star(const swarm_options& o, swarm_use use) {
+  constexpr std::size_t fully_connected_max = 32;
+  const auto is_plain = [](const host_options& host) {
+    return !host.is_seat() && host.membership.empty() && host.gateway.empty();
+  };
+  return has_rounds_between_hosts(o, use) && o.hosts.list.size() > fully_connected_max &&
+         std::holds_alternative<topology::star>(o.topology) && !o.own.contains("topology") &&
+         !use.own_topology && o.hosts.backup_roots.empty() && o.population.move.empty() &&
+         std::ranges::all_of(o.hosts.list, is_plain);
+}
+
+/// Decided by the options alone, because a host without clients must come to the same value.
+bool may_have_running_statistics(const swarm_options& o) {
+  if (const auto* network = std::get_if<model::network>(&o.model)) {
+    return std::ranges::any_of(
+        network->stack, [](const std::string& layer) { return layer.starts_with("batch_norm"); });
+  }
+  return keys_set(o, "model.*").empty() || o.own.contains("model") ||
+         std::holds_alternative<model::torchscript>(o.model) ||
+         std::holds_alternative<strategy::process>(o.strategy);
+}
+
+/// With a script, or in one process, `auto` is true already.
+bool needs_wide_statistics(const swarm_options& o, swarm_use use) {
+  return has_rounds_between_hosts(o, use) && o.secure_aggregation.enabled && !o.privacy.enabled() &&
+         !o.script.enabled() && may_have_running_statistics(o);
+}
+
+struct edition_entry {
+  unsigned since;
+  const char* path;
+  const char* value;  ///< As in a swarm file.
+  /// False wherever the value would be rejected. It sees the values of the rows above it.
+  bool (*suits)(const swarm_options&, swarm_use);
+  const char* where;
+};
+
+/// The rows of a released edition never change.
+constexpr std::array edition_entries{
+    edition_entry{2, "hosts.agree_on_model", "true", may_agree_on_model,
+                  "Between hosts, except in a search, or with personal layers, privacy or secure "
+                  "aggregation"},
+    edition_entry{2, "hosts.prefer_swarm_model", "true", hosts_agree_on_model,
+                  "Between hosts that agree on a model"},
+    edition_entry{2, "hosts.return_within", "24h", has_rounds_between_hosts, "Between hosts"},
+    edition_entry{2, "hosts.through_root", "true", is_large_plain_star,
+                  "In a star of more than 32 hosts, without backup roots, guests, gateways, a "
+                  "membership or `population.move`"},
+    edition_entry{2, "secure_aggregation.wide_statistics", "true", needs_wide_statistics,
+                  "With secure aggregation between hosts, without privacy, if the model has batch "
+                  "normalisation or may be the user's own"},
+};
+
+void assign_default(const key& one, const std::string& text, swarm_options& options) {
+  const auto parsed = parse_document(text, edition_path);
+  STARLING_ASSERT(static_cast<bool>(parsed), "an edition has a value that is not YAML");
+  const auto wrong = one.read(*parsed, {}, options);
+  STARLING_ASSERT(!wrong, "an edition has a value that its key rejects");
+}
+
+bool is_in_section(std::string_view path, std::string_view section) {
+  return section.empty() || path.starts_with(std::string(section) + '.');
+}
+
+/// Returns the keys that still held the edition's value. The user has set the others since.
+std::vector<std::string> withdraw_defaults(swarm_options& options) {
+  std::vector<std::string> withdrawn;
+  for (auto& applied = options.edition.applied; !applied.empty(); applied.pop_back()) {
+    const auto& last = applied.back();
+    const key* one = find_key(last.key);
+    if (one != nullptr && one->write(options) == last.value) {
+      assign_default(*one, last.before, options);
+      withdrawn.push_back(last.key);
+    } else {
+      options.edition.stated_keys.push_back(last.key);
+    }
+  }
+  return withdrawn;
+}
+
+constexpr auto editions_introduction = R"(
+## Editions
+
+An edition is a table of defaults. Begin a new file with `swarm: {edition: 2}`. Without the key, a
+file has edition 1, whose defaults are those in the sections above. Edition 2 is frozen with release
+0.5.0.
+
+- A key that you set keeps its value, even if that is a default. For C++, see [its rule](cpp.md#editions).
+- `starling config FILE --print` shows the effective values. Hosts and checkpoints compare these, and
+  not the number.
+- A federation's plan gets the values when it is submitted, so stewards see them. It gets only keys
+  that a plan may set, and thus none of `hosts`.
+- *Between hosts* means a run with `hosts.list`, other than a federated program, a split model, or
+  nodes that only answer a coordinator's requests.
+
+| Key | Edition 1 | New default | From edition | Where |
+|---|---|---|---|---|
+)";
+
+}  // namespace
+
+key edition_key() {
+  auto number = whole<unsigned>(1, latest_edition);
+  number.read = [known = number](const node& from, const std::filesystem::path& folder,
+                                 unsigned& into) -> outcome {
+    std::uint64_t asked = 0;
+    if (!read_whole(from, known.accepted, asked) && asked > latest_edition)
+      return complain(from, "this release has no edition " + from.text + "; upgrade Starling",
+                      known.accepted);
+    return known.read(from, folder, into);
+  };
+  return make_key({edition_path, set_by::request, hold::free, scope::programs_too},
+                  std::move(number),
+                  "The table of defaults for the keys that are not set. Use 2 for a new swarm.",
+                  [](auto& o) { return &o.edition.number; });
+}
+
+std::vector<std::string> apply_edition(swarm_options& options, swarm_use use) {
+  auto& edition = options.edition;
+  const auto withdrawn = withdraw_defaults(options);
+  std::vector<std::string> left_out;
+  for (const auto& entry : edition_entries) {
+    if (entry.since > edition.number) continue;
+    const key* one = find_key(entry.path);  // null where its module is absent
+    if (one == nullptr || std::ranges::count(edition.stated_keys, one->path) > 0 ||
+        !holds_default(*one, options) || !entry.suits(options, use))
+      continue;
+    auto before = one->write(options).value_or("");
+    const bool is_in_struct =
+        std::ranges::any_of(edition.stated_sections,
+                            [&](const auto& section) { return is_in_section(one->path, section); });
+    const bool is_unset = before == "auto" || std::ranges::count(withdrawn, one->path) > 0;
+    if (is_in_struct && !is_unset) {
+      left_out.push_back(one->path + ": " + entry.value);
+      continue;
+    }
+    assign_default(*one, entry.value, options);
+    edition.applied.push_back({one->path, std::move(before), one->write(options).value_or("")});
+  }
+  return left_out;
+}
+
+void mark_section_stated(swarm_options& options, std::string_view section) {
+  options.edition.stated_sections.emplace_back(section);
+  std::erase_if(options.edition.applied,
+                [&](const auto& one) { return is_in_section(one.key, section); });
+}
+
+void mark_all_stated(swarm_options& options) {
+  options.edition.stated_sections.assign(1, std::string());
+}
+
+std::string editions_markdown() {
+  std::string text = editions_introduction;
+  for (const auto& entry : edition_entries) {
+    const key* one = find_key(entry.path);
+    if (one == nullptr) continue;
+    text += "| `" + one->path + "` | `" + one->defaults.front().value + "` | `" + entry.value +
+            "` | " + std::to_string(entry.since) + " | " + entry.where + " |\n";
+  }
+  return text;
+}
+
+}  // namespace starling::deploy
