@@ -1,5 +1,6 @@
 # Stragglers: three of ten nodes are absent in each round, and one is ten times slower.
 swarm:
+  edition: 2
   name: stragglers
   nodes: 10
   seed: 7

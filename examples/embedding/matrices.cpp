@@ -16,6 +16,7 @@ int main() {
   const auto data = to_dataset(inputs, targets, 0);
 
   const auto result = swarm_builder()
+                          .edition(2)
                           .nodes(4)
                           .build()
                           .train(model::linear{}, strategy::sgd{.learning_rate = 0.1F},

@@ -36,6 +36,7 @@ int main() {
                           [&](std::string_view, const thanks& t) { answered += t.round; });
 
   swarm_builder()
+      .edition(2)
       .nodes(3)
       .topology(topology::ring{})
       .build()

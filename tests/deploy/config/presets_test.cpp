@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <set>
 #include <string>
 
 #include "actors/core/compatibility/unusual_values.hpp"
@@ -25,6 +26,18 @@ TEST_CASE("every preset is a swarm file, alone and in the folder of examples") {
     CHECK(deploy::read_swarm_file(path));
     std::ifstream stream(path);
     CHECK(std::string(std::istreambuf_iterator<char>(stream), {}) == preset.text);
+  }
+}
+
+TEST_CASE("presets have edition 2, and those of papers and benchmarks keep their values") {
+  const std::set<std::string_view> published{"fedavg", "federated"};
+  const std::set<std::string_view> measured{"mnist", "cnn",         "resnet",
+                                            "text",  "radio_fleet", "robots/fleet"};
+  for (const auto& preset : deploy::presets()) {
+    CAPTURE(preset.name);
+    const auto edition = deploy::read_swarm_text(preset.text, "", "/x")->options.edition;
+    CHECK(edition.number == (published.contains(preset.name) ? 1U : 2U));
+    if (measured.contains(preset.name)) CHECK(edition.applied.empty());
   }
 }
 

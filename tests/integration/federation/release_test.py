@@ -95,6 +95,9 @@ class Release(consortium.Consortium):
         self.kill("south")
         self.serve("south")
         for self.starling in current, released:
+            if self.starling == released:  # it has no editions
+                file = self.folder / "private.yaml"
+                file.write_text(file.read_text().replace("swarm: {edition: 2}\n", ""))
             self.assertEqual(self.verified(run)["result_signers"], list(THREE))
             self.assertNotIn("another model", self.said)
             (self.folder / run).rename(self.folder / f"by-{self.starling.name}")
