@@ -116,9 +116,10 @@ An edition is a table of defaults. Begin a new file with `swarm: {edition: 2}`. 
 file has edition 1, whose defaults are those in the sections above. Edition 2 is frozen with release
 0.5.0.
 
-- A key that you set keeps its value, even if that is a default. For C++, see [its rule](cpp.md#editions).
-- `starling config FILE --print` shows the effective values. Hosts and checkpoints compare these, and
-  not the number.
+- A key that you set keeps its value, even if that is a default. For C++, see
+  [its rule](cpp.md#editions).
+- `starling config FILE --print` shows the effective values. Hosts and checkpoints compare these,
+  and not the number.
 - A federation's plan gets the values when it is submitted, so stewards see them. It gets only keys
   that a plan may set, and thus none of `hosts`.
 - *Between hosts* means a run with `hosts.list`, other than a federated program, a split model, or
