@@ -2,7 +2,7 @@ cmake_minimum_required(VERSION 3.25)
 if(SKBUILD)  # before project() looks for a compiler
   include(cmake/StarlingSystemPackages.cmake)
 endif()
-project(starling VERSION 0.4.0 LANGUAGES CXX
+project(starling VERSION 0.5.0 LANGUAGES CXX
   DESCRIPTION "An actor-model distributed runtime for swarm learning")
 
 # A project that includes this one gets the library alone, unless it asks for more.
@@ -95,3 +95,4 @@ if(STARLING_TESTS)
   enable_testing()
   add_subdirectory(tests)
 endif()
+include(StarlingQuick)

@@ -31,7 +31,7 @@ Next:
 END
 }
 
-install_missing "${packages_build[@]}"
+install_missing "${packages_build[@]}" "${packages_quick[@]}"
 report=(--report runs/quickstart)
 [[ " $* " != *" --report"* ]] || report=()
 run=(run examples/quickstart.yaml "${report[@]}" "$@")

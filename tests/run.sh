@@ -31,7 +31,8 @@ module_folders() {
 }
 
 presets=() chosen=() modules=() targets=() full='' core=''
-packages=("${packages_build[@]}" "${packages_python[@]}" "${packages_test[@]}")
+packages=("${packages_build[@]}" "${packages_quick[@]}" "${packages_python[@]}"
+  "${packages_test[@]}")
 options=(-DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON)
 while [ $# -gt 0 ]; do
   case $1 in

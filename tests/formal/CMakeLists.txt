@@ -21,6 +21,7 @@ add_custom_command(OUTPUT ${copies}/weakened.cpp DEPFILE ${copies}/weakened.d
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/guards.py copy ${copies} DEPENDS guards.py VERBATIM)
 add_executable(explore_weakened ${copies}/weakened.cpp)
 target_include_directories(explore_weakened BEFORE PRIVATE ${copies})
+set_property(TARGET explore_weakened PROPERTY STARLING_PRECOMPILED standard)  # no original header
 target_link_libraries(explore_weakened PRIVATE formal_models)
 target_link_options(explore_weakened PRIVATE LINKER:--allow-multiple-definition)
 starling_script_test("formal: removing any guard of the real cores gives a counterexample"

@@ -4,7 +4,7 @@
 >>> swarm = starling.Swarm(nodes=10, aggregation={"rule": "median"})
 >>> result = swarm.train(lambda node: MyClient(node), rounds=5)   # doctest: +SKIP
 
-`starling.__version__` is the version of the package, such as "0.4.0".
+`starling.__version__` is the version of the package, such as "0.5.0".
 """
 from starling import _native
 from starling import privacy as privacy  # noqa: F401

@@ -1,0 +1,82 @@
+# The faster tools of the quick build: mold links, and quick_compile.sh gives the units at -Og to
+# clang. Without them, or with a compiler or flags of the user's choice, one compiler does it all.
+# Included once all targets exist.
+option(STARLING_QUICK_TOOLS "In the quick build, use clang 19 and mold where they are installed" ON)
+if(NOT (STARLING_QUICK AND STARLING_QUICK_TOOLS AND STARLING_SHELLS AND PROJECT_IS_TOP_LEVEL)
+    OR NOT "${CMAKE_CXX_COMPILER_ID} ${CMAKE_GENERATOR} ${CMAKE_BUILD_TYPE} ${CMAKE_CXX_FLAGS}"
+      STREQUAL "GNU Ninja Release "
+    OR STARLING_SANITIZE OR CMAKE_CROSSCOMPILING OR DEFINED CACHE{CMAKE_CXX_COMPILER_LAUNCHER})
+  return()
+endif()
+foreach(tool IN ITEMS clang++-19 opt-19 llc-19 mold)
+  find_program(path_of_${tool} ${tool} NO_CACHE)
+  if(NOT path_of_${tool})
+    message(NOTICE "The quick build takes about twice as long, because ${tool} is not installed")
+    return()
+  endif()
+endforeach()
+
+set(quick_script ${CMAKE_CURRENT_LIST_DIR}/quick_compile.sh)
+set(quick_launcher ${quick_script})
+if(CCACHE_PROGRAM)  # only the dependency file tells it what the precompiled header contains
+  # ccache splits its prefix at spaces, which the path of a clone may have.
+  file(CREATE_LINK ${quick_script} ${PROJECT_BINARY_DIR}/quick_compile.sh SYMBOLIC)
+  set(quick_launcher env CCACHE_DEPEND=1 CCACHE_PREFIX=/proc/self/cwd/quick_compile.sh
+    ${CCACHE_PROGRAM})
+endif()
+
+# Ninja and ccache see only GCC's command, so it must change with the script and with clang.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${quick_script})
+file(READ ${quick_script} script_text)
+execute_process(COMMAND clang++-19 --version OUTPUT_VARIABLE clang_version)
+string(MD5 tools_hash "${script_text}${clang_version}")
+set(quick_options -DSTARLING_TOOLS_HASH=${tools_hash}
+  -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=../../)
+if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14)  # symbols do not yet include constraints
+  list(APPEND quick_options -DSTARLING_CLANG_ABI=17)
+endif()
+
+file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/precompiled)
+set(folders ${PROJECT_SOURCE_DIR})
+foreach(library IN ITEMS CAF::core nlohmann_json::nlohmann_json PkgConfig::SODIUM)
+  get_property(more TARGET ${library} PROPERTY INTERFACE_INCLUDE_DIRECTORIES)
+  list(APPEND folders ${more})
+endforeach()
+list(TRANSFORM folders PREPEND -I)
+foreach(header IN ITEMS standard swarm)
+  set(file ${PROJECT_BINARY_DIR}/precompiled/${header}.pch)
+  add_custom_command(OUTPUT ${file} DEPFILE ${file}.d VERBATIM
+    COMMAND ${quick_script} ${CMAKE_CXX_COMPILER} ${quick_options} ${folders} -std=c++20 -Og
+      -DNDEBUG -D_GLIBCXX_ASSERTIONS -DSTARLING_PRECOMPILED=${header} -MD -MF ${file}.d
+      -x c++-header ${CMAKE_CURRENT_LIST_DIR}/precompiled/${header}.hpp -o ${file})
+  add_custom_target(precompiled_${header} DEPENDS ${file})
+endforeach()
+
+# starling_use_quick_tools(FOLDER): for the targets in that folder and below. Those that link CAF
+# get the larger header, unless their property STARLING_PRECOMPILED names the other.
+function(starling_use_quick_tools folder)
+  get_property(targets DIRECTORY ${folder} PROPERTY BUILDSYSTEM_TARGETS)
+  foreach(target IN LISTS targets)
+    get_target_property(type ${target} TYPE)
+    if(type MATCHES "UTILITY|INTERFACE" OR target MATCHES torch)
+      continue()
+    endif()
+    get_target_property(header ${target} STARLING_PRECOMPILED)
+    get_target_property(libraries ${target} LINK_LIBRARIES)
+    if(NOT header AND "${target};${libraries}" MATCHES
+        "starling(::|_)(actors|deploy|program|core)|Starling::")
+      set(header swarm)
+    elseif(NOT header)
+      set(header standard)
+    endif()
+    target_compile_options(${target} PRIVATE ${quick_options} -DSTARLING_PRECOMPILED=${header})
+    target_link_options(${target} PRIVATE -fuse-ld=mold LINKER:--no-fork)
+    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${quick_launcher})
+    add_dependencies(${target} precompiled_${header})
+  endforeach()
+  get_property(below DIRECTORY ${folder} PROPERTY SUBDIRECTORIES)
+  foreach(next IN LISTS below)
+    starling_use_quick_tools(${next})
+  endforeach()
+endfunction()
+starling_use_quick_tools(${PROJECT_SOURCE_DIR})
