@@ -7,6 +7,8 @@
 #include <variant>
 #include <vector>
 
+#include "optimizers/core/data/reader_version.hpp"
+
 // What is learned from, and who has which part of it. Defaults are those of the swarm file.
 
 namespace starling::dataset {
@@ -104,6 +106,7 @@ struct csv {
   std::vector<derived_column> derive{};
   std::vector<std::size_t> shape{};  ///< Of the picture that a row's inputs make; empty: none.
   std::string where{};               ///< The condition that a row must meet; empty: none.
+  reader_version reader{};
 };
 /// Two .npy files: inputs (n × features) and labels (n).
 struct npy {
@@ -152,6 +155,7 @@ struct sentences {
   csv::first_row header = csv::first_row::names;
   std::string encoding{};
   std::string sheet{};
+  reader_version reader{};
 };
 using options = std::variant<digits, idx, csv, npy, npz, pictures, text, sentences>;
 

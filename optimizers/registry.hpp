@@ -94,6 +94,8 @@ struct registry {
 
   module_hook<std::shared_ptr<matrix_device>()> open_opencl{"devices"};
   module_hook<std::shared_ptr<matrix_device>()> open_cuda{"devices"};
+
+  module_hook<bool(const path&)> is_foreign_mapping{"datasets"};
 };
 
 void add_modules(registry& into);

@@ -19,6 +19,8 @@
 #include "aggregation/robust/claim_bounds.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/split.hpp"
+#include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/datasets/columns/reader_comparison.hpp"
 #include "optimizers/datasets/declared/declared_table.hpp"
 #include "optimizers/datasets/schema/own_examples.hpp"
 #include "optimizers/datasets/schema/own_table.hpp"
@@ -173,6 +175,45 @@ void add_other_hosts(optimizers::data_split& examples, const std::vector<host_op
   }
 }
 
+/// Release 0.3.0 speaks version 3 of the protocol. Those before it read no typed tables.
+reader_version reader_of_host(const plan& run, const messages::notice& told) {
+  if (const auto schema = optimizers::schema_from_msgpack(told.content);
+      schema && schema->summary && schema->summary->reader != reader_version::unspecified)
+    return schema->summary->reader;
+  const auto protocol = run.presence->protocol(told.host);
+  if (protocol == host_protocol::v3) return reader_version::v1;
+  // No release reports a reader in a private run.
+  return protocol == host_protocol::v4 || run.options.privacy.enabled()
+             ? reader_version::v2
+             : reader_version::unspecified;
+}
+
+/// Rejects a table that another host would read differently. If this host's reader was chosen or
+/// recorded, it adds a remark instead.
+std::optional<no_host_data> compare_readers(const plan& run, const messages::notices& said,
+                                            const std::filesystem::path& own,
+                                            std::vector<std::string>& remarks) {
+  const auto* common = std::get_if<dataset::csv>(&run.options.data);
+  if (common == nullptr) return std::nullopt;
+  const auto& hosts = run.options.hosts.list;
+  const bool is_chosen = common->reader != reader_version::unspecified;
+  for (const auto& told : said.all) {
+    const auto theirs = reader_of_host(run, told);
+    if (told.host == run.home->here() || theirs == or_latest(common->reader) ||
+        (is_chosen && theirs == reader_version::unspecified))
+      continue;
+    auto table = *common;
+    table.path = own.empty() ? data_of(hosts[run.home->here()], table.path) : own;
+    const auto column = optimizers::reader_dependent_column(table);
+    if (!column) break;
+    auto text = optimizers::other_reader_error(hosts[told.host].name, theirs, *column);
+    if (!is_chosen) return no_host_data{std::move(text), false, optimizers::unknown_reader_cause()};
+    remarks.push_back(std::move(text));
+    break;
+  }
+  return std::nullopt;
+}
+
 /// In a private run there is nothing to negotiate: hosts only check that they declare the same.
 result<host_data, no_host_data> compare_declared_data(const std::shared_ptr<const plan>& shared,
                                                       const host_settings& settings,
@@ -200,6 +241,7 @@ result<host_data, no_host_data> compare_declared_data(const std::shared_ptr<cons
                                 " has other inputs or classes, or does not train privately: all "
                                 "need the same privacy.columns and privacy.classes"}};
   }
+  if (auto wrong = compare_readers(*shared, **said, own, examples->remarks)) return failure{*wrong};
   add_other_hosts(*examples, hosts, here);
   return host_data{*std::move(examples), *std::move(said)};
 }
@@ -247,10 +289,13 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
   if (!said) return failure{no_host_data{said.error(), true}};
   auto members = read_notices(**said, hosts);
   if (!members) return failure{no_host_data{members.error()}};
+  std::vector<std::string> remarks;
+  if (auto wrong = compare_readers(*shared, **said, own, remarks)) return failure{*wrong};
   bound_class_counts(*members, o);
   const auto scale = table == nullptr ? dataset::scaling::none : table->scale;
   auto joint = optimizers::agree(*members, scale);
   if (!joint) return failure{no_host_data{joint.error()}};
+  joint->remarks.insert(joint->remarks.end(), remarks.begin(), remarks.end());
   if (has_data && !is_among_notices(mine_alone->told, *members)) {
     for (auto& remark : optimizers::compare_units(mine_alone->told, *members)) {
       joint->remarks.push_back(

@@ -54,8 +54,9 @@ struct model_arguments {
 };
 
 /// What both commands begin with. Errors: the exit status; the reason was printed.
+/// `id_bytes` receives the table, because a pipe or a query is read only once.
 messages::result<std::pair<optimizers::trained_model, optimizers::model_examples>, int> read_both(
-    model_arguments& a) {
+    model_arguments& a, std::string* id_bytes = nullptr) {
   const auto refused = [](const std::string& why) { return messages::failure{refuse(why)}; };
   if (a.output) {
     if (const auto why = unwritable_file(*a.output); !why.empty()) return refused("-o: " + why);
@@ -75,6 +76,16 @@ messages::result<std::pair<optimizers::trained_model, optimizers::model_examples
   }
   if (!model) return refused(model.error());
   if (a.held_out) a.from.written.where = model->table_format.where;
+  if (id_bytes != nullptr) {
+    const auto recorded = model->table_format.reader;
+    auto read = optimizers::read_table_bytes(
+        a.from.file, recorded == reader_version::unspecified ? a.from.written.reader : recorded);
+    if (!read) return refused("--id: " + to_string(read.error()));
+    *id_bytes = *std::move(read);
+    // Each reader converts a folder by itself.
+    if (std::error_code absent; !std::filesystem::is_directory(a.from.file, absent))
+      a.from.table = *id_bytes;
+  }
   attribution why{run_cause::bad_setting};
   auto rows = optimizers::read_examples(*model, a.from, why);
   if (!rows) return messages::failure{refuse(rows.error(), why)};
@@ -132,18 +143,14 @@ int apply_program_results(const model_arguments& a, bool evaluates) {
 int show_predictions(model_arguments& a) {
   if (is_program_result(a.model)) return apply_program_results(a, false);
   std::string bytes;
-  if (!a.id.empty()) {  // a pipe or a query is read only once
-    auto read = optimizers::read_table_bytes(a.from.file);
-    if (!read) return refuse("--id: " + to_string(read.error()));
-    a.from.table = bytes = *std::move(read);
-  }
-  const auto both = read_both(a);
+  const auto both = read_both(a, a.id.empty() ? nullptr : &bytes);
   if (!both) return both.error();
   tell_remarks(both->first, both->second);
   auto said = optimizers::predict(both->first, both->second.examples);
   said.files = both->second.files;
   if (!a.id.empty()) {
     a.from.written.path = a.from.file;
+    a.from.written.reader = both->second.reader;
     const auto table = optimizers::column_table::parse(bytes, a.from.written);
     if (!table) return refuse("--id: " + to_string(table.error()));
     const auto ids = table->with_every_row().texts(a.id);

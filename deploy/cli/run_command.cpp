@@ -51,7 +51,8 @@ progress_options terminal_options(std::size_t line_seconds_min) {
 void adopt_host_mapping(const std::filesystem::path& swarm_file, swarm_options& options) {
   auto* const table = std::get_if<dataset::csv>(&options.data);
   const auto beside = absolute(swarm_file).parent_path() / "mapping.yaml";
-  if (table != nullptr && table->mapping.empty() && exists(beside)) table->mapping = beside;
+  if (table == nullptr || !table->mapping.empty() || !exists(beside)) return;
+  if (!optimizers::modules().is_foreign_mapping(beside)) table->mapping = beside;
 }
 
 /// Files first: whoever reads stdout may be gone. With the JSON on stdout, nothing else is there;

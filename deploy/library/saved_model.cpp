@@ -49,7 +49,14 @@ optimizers::predictions saved_model::predict(std::vector<float> examples,
 
 optimizers::predictions saved_model::predict_file(const std::filesystem::path& file,
                                                   const std::string& site) const {
-  auto read = value_of(optimizers::read_examples(model_, {.file = file.string(), .site = site}));
+  return predict_file_with_reader(file, reader_version::unspecified, site);
+}
+
+optimizers::predictions saved_model::predict_file_with_reader(const std::filesystem::path& file,
+                                                              reader_version reader,
+                                                              const std::string& site) const {
+  auto read = value_of(optimizers::read_examples(
+      model_, {.file = file.string(), .written = {.reader = reader}, .site = site}));
   auto predicted = optimizers::predict(model_, read.examples);
   predicted.warnings = std::move(read.warnings);
   predicted.remarks = std::move(read.remarks);

@@ -36,6 +36,9 @@ class saved_model {
   /// Throws: std::runtime_error with the place and what was expected there.
   [[nodiscard]] optimizers::predictions predict_file(const std::filesystem::path& file,
                                                      const std::string& site = {}) const;
+  /// `reader`: as `data.reader`, for a model that records none.
+  [[nodiscard]] optimizers::predictions predict_file_with_reader(
+      const std::filesystem::path& file, reader_version reader, const std::string& site = {}) const;
 
   /// What a language model writes after `prompt`. Throws: std::invalid_argument where it is no
   /// language model, the prompt is empty, or the temperature is negative.

@@ -201,6 +201,11 @@ void whole_run::prepare_training(actors::plug_ins own) {
   }
   const auto recorded = resume(own);
   const bool starts_from_model = wishes_.start_from && !searches(options_, own);
+  if (starts_from_model && !own.resumed && !own.data) {
+    adopt_reader(
+        modules().reader_of_start(*wishes_.start_from, options_,
+                                  wishes_.host ? std::filesystem::path(wishes_.host->data) : ""));
+  }
   if (starts_from_model) modules().start_from_model(*wishes_.start_from, options_, own);
   if (wishes_.host && !wishes_.resume) {
     wishes_.host->start_fingerprint =

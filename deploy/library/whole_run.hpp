@@ -85,6 +85,8 @@ class whole_run {
   void announce_compliance();
   /// Returns the names that the checkpoint holds.
   data_names resume(actors::plug_ins& own);
+  /// Reads tables as a checkpoint or a starting model has, unless `stored` is unspecified.
+  void adopt_reader(reader_version stored);
   void check_and_record_names(const data_names& recorded);
   void describe(const actors::plug_ins& own);
   void describe_nodes(const actors::prepared& ready);

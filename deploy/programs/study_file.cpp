@@ -6,6 +6,7 @@
 #include "deploy/config/document.hpp"
 #include "deploy/config/keys/table_dictionary.hpp"
 #include "deploy/programs/policy_file.hpp"
+#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/datasets/dictionary/dictionary.hpp"
@@ -144,7 +145,11 @@ std::string build_named_program(const std::string& name, programs::bundled_optio
     const auto json =
         optimizers::read_whole(is_directory(path, absent) ? path / "results.json" : path);
     if (!json) throw std::invalid_argument("--model: " + json.error());
-    programs::add_fitted_model(programs::read_results(*json), options);
+    const auto fitted = programs::read_results(*json);
+    programs::add_fitted_model(fitted, options);
+    auto file = programs::build_bundled(name, options);
+    file.notes[optimizers::reader_key] = optimizers::reader_text(fitted.reader);
+    return optimizers::write_onnx(file);
   }
   return optimizers::write_onnx(programs::build_bundled(name, options));
 }

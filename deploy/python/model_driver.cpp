@@ -13,6 +13,7 @@
 #include "deploy/python/module_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/verify_run.hpp"
+#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/inference/model_examples.hpp"
 
 namespace starling::python {
@@ -79,10 +80,13 @@ object predict(const object& arguments) {
   return predictions_of([&] { return model.predict({values.begin(), values.end()}, site); });
 }
 
-/// Arguments: model, path, site.
+/// Arguments: model, path, site, reader.
 object predict_file(const object& arguments) {
   const auto& model = from_capsule<saved_model>(arguments[0], model_capsule).details();
+  const auto reader = optimizers::parse_reader(arguments[3].as_text());
+  if (!reader) throw std::invalid_argument("reader: " + reader.error());
   const optimizers::examples_source from{.file = arguments[1].as_text(),
+                                         .written = {.reader = *reader},
                                          .site = arguments[2].as_text()};
   return predictions_of([&] { return predict_source(model, from); });
 }

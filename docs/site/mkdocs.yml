@@ -168,6 +168,7 @@ nav:
           - docs/reference/isolation.md
           - docs/reference/evaluation.md
           - docs/reference/dictionary.md
+          - docs/reference/table-readers.md
           - docs/reference/attack-grid.md
           - docs/reference/topology.md
       - Federated methods:

@@ -6,6 +6,7 @@
 #include "optimizers/datasets/array/npz.hpp"
 #include "optimizers/datasets/columns/prepared_table.hpp"
 #include "optimizers/datasets/dictionary/dictionary.hpp"
+#include "optimizers/datasets/dictionary/mapping.hpp"
 #include "optimizers/datasets/picture/picture_folder.hpp"
 #include "optimizers/datasets/schema/agree.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
@@ -73,6 +74,7 @@ void register_datasets(registry& into) {
   into.prepare_table = prepare_table;
   into.parse_dictionary = parse_dictionary;
   into.dictionary_text = [](const dictionary& variables) { return to_text(variables); };
+  into.is_foreign_mapping = is_foreign_mapping;
   into.find_word = find_word;
   into.require_tokenizer = require_tokenizer;
   into.files_of = files_of;

@@ -36,6 +36,7 @@ struct model_examples {
   std::vector<std::string> remarks;     ///< Words and classes that the model does not know.
   std::vector<std::string> warnings{};  ///< Inputs far outside the training range, empty rows.
   std::optional<held_out_rows> held_out{};  ///< Where these are the examples of the model's run.
+  reader_version reader{};  ///< Of a table; unspecified where all readers agree on it.
 };
 
 /// The examples at these positions, for example those of `held_out`.

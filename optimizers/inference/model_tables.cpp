@@ -7,10 +7,13 @@
 
 #include "messages/text/number_format.hpp"
 #include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/datasets/formats/json_lines.hpp"
 #include "optimizers/datasets/formats/xlsx.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/text/sentences.hpp"
+#include "optimizers/inference/inputs/model_reader.hpp"
 #include "optimizers/inference/inputs/site_table.hpp"
 
 namespace starling::optimizers {
@@ -52,7 +55,8 @@ result<model_examples, data_error> read_sentence_rows(std::string bytes, const t
                                    .length = model.network->features(),
                                    .separator = from.written.separator,
                                    .encoding = from.written.encoding,
-                                   .sheet = from.written.sheet};
+                                   .sheet = from.written.sheet,
+                                   .reader = from.written.reader};
   if (from.written.header == starling::dataset::csv::first_row::data)
     how.header = from.written.header;
   auto read = read_sentences(std::move(bytes), how, true);
@@ -95,32 +99,10 @@ result<model_examples, data_error> read_number_rows(std::string bytes, const tra
   return out;
 }
 
-}  // namespace
-
-bool is_workbook_file(const std::string& name) {
-  if (name.ends_with(".npz")) return false;  // these may be large
-  const auto bytes = read_table_bytes(name);
-  return bytes && is_workbook(*bytes);
-}
-
-result<model_examples, data_error> read_model_table(const trained_model& model,
-                                                    const examples_source& from,
-                                                    const column_factors& factors,
-                                                    const std::vector<held_out_split>& splits) {
-  auto source = from;
-  source.written.path = from.file == "-" ? "standard input" : from.file;
-  source.written.derive = model.table_format.derive;
-  source.written.variables = model.table_format.variables;
-  const auto reject = [&](const std::string& expected, const std::string& found) {
-    return failure{data_error{.file = source.written.path.string(),
-                              .expected = expected,
-                              .found = found,
-                              .unit = data_error::place::line}};
-  };
-  auto bytes = from.table ? result<std::string, data_error>(std::string(*from.table))
-                          : read_table_bytes(from.file);
-  if (!bytes) return reject(bytes.error().expected, bytes.error().found);
-  if (const char* other = other_than_table(*bytes)) return reject("a table", other);
+result<model_examples, data_error> read_model_rows(std::string bytes, const trained_model& model,
+                                                   examples_source source,
+                                                   const column_factors& factors,
+                                                   const std::vector<held_out_split>& splits) {
   const auto read_once = [&](std::string text) {
     if (model.reads_sentences) return read_sentence_rows(std::move(text), model, source);
     auto unlabelled = source;  // new rows need not have the sources of a derived label
@@ -143,14 +125,81 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
     return read_once(std::move(text));
   };
   const auto as_in_training = with_training_format(source.written, model.table_format);
-  if (!as_in_training) return read(*std::move(bytes));
-  auto first = read(*bytes);
+  if (!as_in_training) return read(std::move(bytes));
+  auto first = read(bytes);
   if (first) return first;
   source.written = *as_in_training;
-  auto second = read(*std::move(bytes));
+  auto second = read(std::move(bytes));
   if (!second) return first;
   second->remarks.emplace_back("read with the table settings of training, such as data.decimal");
   return second;
+}
+
+/// Reads the table by both readers, for a model that records none. `bytes`: for reader 2.
+result<model_examples, data_error> read_by_fitting_reader(
+    std::string bytes, const trained_model& model, const examples_source& source,
+    const column_factors& factors, const std::vector<held_out_split>& splits) {
+  auto earlier = source;
+  earlier.written.reader = reader_version::v1;
+  auto v1_bytes = are_converted_rows(bytes) && !source.table
+                      ? read_table_bytes(source.file, reader_version::v1)
+                      : result<std::string, data_error>(bytes);
+  if (!v1_bytes) return failure{v1_bytes.error()};
+  auto v1 = read_model_rows(*std::move(v1_bytes), model, earlier, factors, splits);
+  auto v2 = read_model_rows(std::move(bytes), model, source, factors, splits);
+  const auto found =
+      find_model_reader(model, v1 ? &v1->examples : nullptr, v2 ? &v2->examples : nullptr, splits);
+  if (found.is_ambiguous) {
+    return failure{data_error{.file = source.written.path.string(),
+                              .expected = "a known table reader",
+                              .found = "that " + unknown_reader_error("the model", found.column),
+                              .unit = data_error::place::line,
+                              .why = unknown_reader_cause()}};
+  }
+  if (found.version == reader_version::unspecified) return v2;
+  auto rows = found.version == reader_version::v1 ? *std::move(v1) : *std::move(v2);
+  rows.reader = found.version;
+  rows.remarks.push_back(inferred_reader_remark(found.version, found.column));
+  return rows;
+}
+
+}  // namespace
+
+bool is_workbook_file(const std::string& name) {
+  if (name.ends_with(".npz")) return false;  // these may be large
+  const auto bytes = read_table_bytes(name);
+  return bytes && is_workbook(*bytes);
+}
+
+result<model_examples, data_error> read_model_table(const trained_model& model,
+                                                    const examples_source& from,
+                                                    const column_factors& factors,
+                                                    const std::vector<held_out_split>& splits) {
+  auto source = from;
+  source.written.path = from.file == "-" ? "standard input" : from.file;
+  source.written.derive = model.table_format.derive;
+  source.written.variables = model.table_format.variables;
+  const auto recorded = model.table_format.reader;
+  if (recorded != reader_version::unspecified) source.written.reader = recorded;
+  const auto reject = [&](const std::string& expected, const std::string& found) {
+    return failure{data_error{.file = source.written.path.string(),
+                              .expected = expected,
+                              .found = found,
+                              .unit = data_error::place::line}};
+  };
+  auto bytes = from.table ? result<std::string, data_error>(std::string(*from.table))
+                          : read_table_bytes(from.file, source.written.reader);
+  if (!bytes) return reject(bytes.error().expected, bytes.error().found);
+  if (const char* other = other_than_table(*bytes)) return reject("a table", other);
+  // Both readers give a model the same inputs from JSON, which is what a server receives.
+  if (source.written.reader == reader_version::unspecified && !looks_like_json(*bytes))
+    return read_by_fitting_reader(*std::move(bytes), model, source, factors, splits);
+  auto rows = read_model_rows(*std::move(bytes), model, source, factors, splits);
+  if (!rows) return rows;
+  rows->reader = source.written.reader;
+  if (auto text = ignored_reader_warning(recorded, from.written.reader); !text.empty())
+    rows->warnings.push_back(std::move(text));
+  return rows;
 }
 
 }  // namespace starling::optimizers

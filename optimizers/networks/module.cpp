@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/core/models/catalogue.hpp"
 #include "optimizers/core/models/picture_inputs.hpp"
 #include "optimizers/core/models/zoo.hpp"
@@ -80,11 +81,24 @@ std::optional<std::pair<double, double>> network_activations(const model& of, do
                    chain_scratch(layers, of.features(), examples));
 }
 
-/// A table is taken for images only where it has their shape, or where its columns are numbered
-/// pixels, and at least 8 × 8.
+/// Whether the columns are pixel0, pixel1 and so on; or at least 8 × 8 and numbered, as x1 to x64
+/// or a1 to h8 are.
+bool names_pixels(const std::vector<std::string>& names) {
+  constexpr std::size_t pixels_min = 64;
+  std::set<std::string> stems;
+  for (auto name : names) {
+    std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
+    stems.insert(in_small_letters(name));
+  }
+  if (stems.size() == 1) return names.size() >= pixels_min || stems.begin()->starts_with("pixel");
+  return names.size() >= pixels_min && stems.size() * stems.size() == names.size() &&
+         std::ranges::all_of(stems, [](const auto& stem) { return stem.size() == 1; });
+}
+
+/// A table is taken for images only where it has their shape, or where its columns are named as
+/// pixels. Reader 1 takes any table.
 std::optional<std::string> misfit_of_table(const std::vector<std::string>& layers,
                                            const dataset& table) {
-  constexpr std::size_t pixels_min = 64;
   if (table.feature_names.empty()) return std::nullopt;
   const auto inputs = "the table has " + std::to_string(table.features) + " inputs";
   if (!table.shape.empty()) {
@@ -96,15 +110,11 @@ std::optional<std::string> misfit_of_table(const std::vector<std::string>& layer
     return inputs +
            ", and data.shape must be [HEIGHT, WIDTH] or [HEIGHT, WIDTH, CHANNELS] of as many";
   }
-  std::set<std::string> stems;
-  for (auto name : table.feature_names) {
-    std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
-    stems.insert(name);
-  }
   const bool needs_image = std::ranges::any_of(layers, [](const std::string& layer) {
     return layer.starts_with("conv") || layer.find("pool") != layer.npos;
   });
-  if (!needs_image || (table.features >= pixels_min && stems.size() == 1)) return std::nullopt;
+  if (!needs_image || table.reader == reader_version::v1 || names_pixels(table.feature_names))
+    return std::nullopt;
   return "its layers take images, and " + inputs +
          "; if these are pixels, give data.shape: [HEIGHT, WIDTH], and otherwise use dense layers";
 }

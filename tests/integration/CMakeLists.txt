@@ -86,6 +86,8 @@ if(TARGET starling)
       programs/no_guess_test.py ${program} TIMEOUT 300)
     starling_script_test("integration: sites map their tables, and small ones sit out"
       programs/different_sites_test.py ${program} TIMEOUT 300)
+    starling_script_test("integration: stored models read a table as their release did"
+      programs/table_readers_test.py ${program} TIMEOUT 300)
     starling_script_test("programs: results equal statsmodels, R, scikit-learn and XGBoost"
       programs/oracle_test.py ${program} GROUP programs)
     starling_script_test("integration: sites approve a federated program and run it as hosts"

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "optimizers/core/data/reader_version.hpp"
 #include "optimizers/core/model_files/onnx_tensor.hpp"
 
 namespace starling {
@@ -35,6 +36,7 @@ struct program_outcome {
   std::string results_json{};
   /// By site: the unit factors that the swarm file gives it.
   std::map<std::string, std::map<std::string, float>> factors{};
+  reader_version reader = latest_reader;  ///< Of the sites' tables; unspecified: they may differ.
 };
 
 }  // namespace starling

@@ -64,6 +64,8 @@ class member_host {
   [[nodiscard]] virtual const std::string& file() const = 0;
   /// Checks the hash and the approval of a file from the centre, and installs the site's part.
   virtual messages::result<part, stop_cause> install_received(std::string file) = 0;
+  /// Why this site's table would mean something else than those of the other hosts.
+  [[nodiscard]] virtual std::optional<stop_cause> reader_conflict() const { return std::nullopt; }
   /// A site is about to run its part.
   [[nodiscard]] virtual std::string use_approval() = 0;
   [[nodiscard]] virtual bool logs() const = 0;

@@ -125,6 +125,10 @@ bool part_member::on(node_id from, const begin_item& begin) {
   }
   begin_from(begin.cuts);
   if (phase_ != phase::running) return true;
+  if (const auto conflict = host_->reader_conflict()) {
+    fail(*conflict);
+    return true;
+  }
   if (const auto problem = host_->use_approval(); !problem.empty()) {
     fail(stop_cause{
         problem, "it has no approved run left, or no privacy budget", {run_cause::budget_spent}});

@@ -12,6 +12,8 @@
 #include "messages/types/attributed_error.hpp"
 #include "messages/types/content_hash.hpp"
 #include "messages/types/random.hpp"
+#include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/datasets/columns/reader_comparison.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 #include "optimizers/programs/graph/program_error.hpp"
 #include "optimizers/programs/graph/setting_note.hpp"
@@ -32,11 +34,34 @@ install_fault install_fault_of(fault kind) {
   return faults.contains(kind) ? faults.at(kind) : install_fault::malformed;
 }
 
+/// `note`: the reader of the model whose coefficients a program holds.
+optimizers::column_table table_for_model(const optimizers::column_table& table,
+                                         const std::string& note) {
+  const auto reader = optimizers::parse_reader(note);
+  if (!reader) reject_install(install_fault::malformed, reader.error());
+  const auto failed = [](std::string why) {
+    return install_error{install_fault::failed_construction, std::move(why),
+                         "its table cannot be read as the model's was; see data.reader",
+                         optimizers::unknown_reader_cause()};
+  };
+  if (*reader != reader_version::unspecified) {
+    auto rows = table.with_reader(*reader);
+    if (!rows) throw failed(optimizers::to_string(rows.error()));
+    return *std::move(rows);
+  }
+  if (table.reader() != reader_version::unspecified) return table;
+  if (const auto column =
+          optimizers::reader_dependent_column(table, optimizers::table_use::statistics))
+    throw failed(optimizers::unknown_reader_error("the model", *column));
+  return table;
+}
+
 /// Builds the state of a part, or throws install_error or program_error.
 class part_installer {
  public:
   part_installer(messages::node_id me, const roster& peers, const install_settings& settings)
-      : settings_(&settings), state_(std::make_unique<part_state>()) {
+      : settings_(std::make_unique<install_settings>(settings)),
+        state_(std::make_unique<part_state>()) {
     state_->policy = settings.policy;
     state_->directory = {peers, me, std::vector<std::uint8_t>(peers.sites.size(), 1)};
     state_->scope.sites = state_->sites();
@@ -55,6 +80,8 @@ class part_installer {
     state_->parts = derive_parts(file_, chosen_places(targets));
     check_roster();
     for (const auto& each : state_->parts) check_permissions(*state_, bindings_, each);
+    if (settings_->table && file_.notes.contains(optimizers::reader_key))
+      settings_->table = table_for_model(*settings_->table, file_.notes.at(optimizers::reader_key));
     state_->notes = file_.notes;
     state_->read_analyses();
     state_->may_withdraw = state_->policy.withhold && !settings_->is_masked;
@@ -291,7 +318,7 @@ class part_installer {
     for (const auto root : state.plan.roots) state.open_block(root);
   }
 
-  const install_settings* settings_;
+  std::unique_ptr<install_settings> settings_;
   std::unique_ptr<part_state> state_;
   program_file file_;
   slot_bindings bindings_;

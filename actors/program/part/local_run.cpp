@@ -85,7 +85,10 @@ messages::result<local_run_result, local_run_error> run_locally(
     const auto& site = peers[i].running;
     result.sites.push_back({sites[i].name, site.outputs(), site.tables(), site.counters(),
                             site.numbers_max(), site.withdrawals()});
-    if (const auto& table = sites[i].settings.table) result.sites.back().factors = table->factors();
+    if (const auto& table = sites[i].settings.table) {
+      result.sites.back().factors = table->factors();
+      result.sites.back().reader = or_latest(table->reader());
+    }
     result.rounds = std::max(result.rounds, site.counters().messages_sent);
   }
   return result;

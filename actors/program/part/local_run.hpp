@@ -34,6 +34,7 @@ struct site_report {
   double numbers_max = 0;  ///< What its disclosure allows.
   std::vector<std::string> withdrawals{};
   std::map<std::string, float> factors{};  ///< Of its table, by column.
+  reader_version reader = latest_reader;   ///< Of its table.
 };
 
 struct local_run_result {

@@ -10,6 +10,8 @@
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/program/site/table_remarks.hpp"
+#include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/datasets/columns/reader_comparison.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 #include "optimizers/programs/graph/program_error.hpp"
@@ -92,15 +94,37 @@ process_installer::process_installer(const actors::plan& run, const actors::plug
     if (!run.lives_here({site})) continue;
     settings_[site].policy = policy;
     open_table(site, run.home != nullptr);
+    if (const auto& table = settings_[site].table) tables_.push_back(*table);
     const auto& path = sites_[site].table.path;
     if (!path.empty() && !tables.insert(path).second) {
       throw invalid_swarm("data.path", "two sites would read " + path.string() +
                                            " (accepted: {host} in the path, or each host's data)");
     }
   }
+  if (run.resumed && !run.resumed->notes.contains(optimizers::reader_key)) {
+    if (const auto column = column_without_reader())
+      throw invalid_swarm("--resume", optimizers::unknown_reader_error("the checkpoint", *column),
+                          optimizers::unknown_reader_cause());
+  }
   settings_.push_back(inputs_.centre);
   // A policy's limits on memory, work and time also apply to the centre.
   if (policy_text_) settings_.back().policy = policy;
+}
+
+reader_version process_installer::reader() const {
+  if (tables_.empty()) return or_latest(optimizers::reader_of(options_.data));
+  std::set<reader_version> all;
+  for (const auto& table : tables_) all.insert(or_latest(table.reader()));
+  return all.size() == 1 ? *all.begin() : reader_version::unspecified;
+}
+
+std::optional<std::string> process_installer::column_without_reader() const {
+  for (const auto& table : tables_) {
+    if (table.reader() != reader_version::unspecified) continue;
+    if (auto column = optimizers::reader_dependent_column(table, optimizers::table_use::statistics))
+      return column;
+  }
+  return std::nullopt;
 }
 
 void process_installer::read_file(bool has_centre) {

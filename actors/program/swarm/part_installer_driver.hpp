@@ -38,6 +38,10 @@ class process_installer {
   [[nodiscard]] messages::result<part, rejected_part> install_part(messages::node_id member);
   /// Counts a run of the approval with which `install_part` has succeeded, and charges the ledger.
   [[nodiscard]] std::string use_approval();
+  /// The reader of the local tables, or else of the swarm file; unspecified where they differ.
+  [[nodiscard]] reader_version reader() const;
+  /// A column that depends on the reader, in a local table whose reader nobody has chosen.
+  [[nodiscard]] std::optional<std::string> column_without_reader() const;
 
  private:
   void read_file(bool has_centre);
@@ -59,6 +63,7 @@ class process_installer {
   program_digest hash_;
   std::string file_;
   std::filesystem::path file_path_;
+  std::vector<optimizers::column_table> tables_;  ///< Of the sites in this process.
 };
 
 }  // namespace starling::programs

@@ -12,6 +12,7 @@
 #include "actors/program/swarm/event_lines_driver.hpp"
 #include "actors/program/swarm/part_installer_driver.hpp"
 #include "messages/security/stream/fresh_key_driver.hpp"
+#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 
 namespace starling::programs {
@@ -74,6 +75,9 @@ class program_process final : public actors::program_run,
           {place_of(site), totals_[site.value].numbers_sent, outputs_of(site)});
     }
     outcome.outputs = outputs_of(centre_member());
+    outcome.reader = installer_.reader();
+    if (outcome.reader != reader_version::v1 && member_with_reader_1())
+      outcome.reader = reader_version::unspecified;
     for (const auto& site : installer_.sites()) {
       auto& factors = outcome.factors[site.name];
       for (const auto& column : site.table.columns) factors[column.name] = column.factor;
@@ -105,6 +109,14 @@ class program_process final : public actors::program_run,
     if (!installed) return messages::failure{installed.error().cause};
     keep_file();
     return *std::move(installed);
+  }
+  std::optional<stop_cause> reader_conflict() const override {
+    const auto older = member_with_reader_1();
+    const auto column = older ? installer_.column_without_reader() : std::nullopt;
+    if (!column) return std::nullopt;
+    return stop_cause{optimizers::other_reader_error(place_of(*older), reader_version::v1, *column),
+                      "release 0.3.0 reads its table differently, so it must set data.reader",
+                      optimizers::unknown_reader_cause()};
   }
   std::string use_approval() override {
     const std::scoped_lock lock(mutex_);
@@ -161,6 +173,13 @@ class program_process final : public actors::program_run,
  private:
   [[nodiscard]] node_id centre_member() const {
     return {static_cast<std::uint32_t>(terms_->sites.size())};
+  }
+  /// Release 0.3.0 speaks version 3 of the protocol. Those before it read no typed tables.
+  [[nodiscard]] std::optional<node_id> member_with_reader_1() const {
+    for (std::uint32_t i = 0; home_ && presence_ && i <= centre_member().value; ++i) {
+      if (presence_->protocol(home_->host_of({i})) == actors::host_protocol::v3) return node_id{i};
+    }
+    return std::nullopt;
   }
   [[nodiscard]] std::string place_of(node_id member) const {
     return member == centre_member() ? centre : terms_->sites[member.value];

@@ -14,6 +14,8 @@
 #include "messages/types/attributed_error.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/scaling.hpp"
+#include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/datasets/columns/reader_comparison.hpp"
 #include "optimizers/datasets/declared/declared_table.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/inference/model_examples.hpp"
@@ -47,13 +49,25 @@ optimizers::declared_schema declared_by(const optimizers::table_schema& schema) 
   return declared;
 }
 
+/// Nothing is inferred from the rows, since then one row could change how the others are read.
+reader_version reader_for_private_score(const optimizers::trained_model& model,
+                                        const dataset::csv& table) {
+  if (model.table_format.reader != reader_version::unspecified) return model.table_format.reader;
+  if (table.reader != reader_version::unspecified) return table.reader;
+  if (const auto column = optimizers::reader_dependent_column(table))
+    throw score_error(optimizers::unknown_reader_cause(),
+                      optimizers::unknown_reader_error("the model", *column));
+  return latest_reader;
+}
+
 /// As a private training reads a table: no row has an effect on how another is read.
 optimizers::dataset rows_one_by_one(const optimizers::trained_model& model, dataset::csv table) {
+  table.reader = reader_for_private_score(model, table);
   table.label = model.schema.label;
   table.regression = model.schema.classes.empty();
   for (const auto& [name, factor] : model.units.common)
     table.columns.insert(table.columns.begin(), {name, dataset::column::use::number, factor});
-  auto bytes = optimizers::read_table_bytes(table.path);
+  auto bytes = optimizers::read_table_bytes(table.path, table.reader);
   const auto read =
       bytes ? optimizers::read_declared_table(*std::move(bytes), table, declared_by(model.schema))
             : messages::failure{bytes.error()};

@@ -15,7 +15,7 @@ namespace {
 const std::vector<std::string>& table_format_keys() {
   static const std::vector<std::string> keys{"data.separator", "data.decimal", "data.header",
                                              "data.encoding",  "data.sheet",   "data.columns",
-                                             "data.mapping"};
+                                             "data.mapping",   "data.reader"};
   return keys;
 }
 

@@ -98,6 +98,14 @@ void add_table(std::vector<key>& all) {
       {"data.sheet", set_by::request, hold::on_resume, scope::programs_too}, text(256, true),
       "The sheet of an .xlsx file, by name or number. If empty, the first sheet is used.", member,
       [](auto& d) -> decltype(&d.sheet) { return &d.sheet; }));
+  // A checkpoint records it apart from its identity, and hosts compare it only where it matters.
+  all.push_back(held_key({"data.reader", set_by::request, hold::free, scope::programs_too},
+                         one_of<reader_version>({{"auto", reader_version::unspecified},
+                                                 {"1", reader_version::v1},
+                                                 {"2", reader_version::v2}}),
+                         "The version of the rules by which a table is read: 1 up to release "
+                         "0.3.0, then 2. A model or checkpoint that records its reader keeps it.",
+                         member, [](auto& d) -> decltype(&d.reader) { return &d.reader; }));
 }
 
 void add_dictionary(std::vector<key>& all) {

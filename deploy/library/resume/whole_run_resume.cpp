@@ -3,10 +3,12 @@
 
 #include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
+#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/registry.hpp"
 
 namespace starling::deploy {
@@ -71,7 +73,16 @@ data_names whole_run::resume(actors::plug_ins& own) {
   tell(run_news::kind::warning, actors::restore_radius(options_.aggregation, &*read),
        {run_cause::ignored_setting, "aggregation.radius"});
   own.resumed = std::make_shared<const actors::checkpoint>(*std::move(read));
+  adopt_reader(actors::saved_reader(*own.resumed, options_.program.enabled() || own.program));
   return recorded;
+}
+
+void whole_run::adopt_reader(reader_version stored) {
+  if (stored == reader_version::unspecified) return;
+  tell(run_news::kind::warning,
+       optimizers::ignored_reader_warning(stored, optimizers::reader_of(options_.data)),
+       {run_cause::model_warning});
+  optimizers::set_reader(options_.data, stored);
 }
 
 void whole_run::keep_newer_checkpoint() const {

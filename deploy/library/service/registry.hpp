@@ -90,6 +90,9 @@ struct registry {
   /// Both return what registers a copy of the type.
   module_hook<std::function<void()>(const programs::component_type&)> add_component{"programs"};
   module_hook<std::function<void()>(const programs::operator_type&)> add_operator{"programs"};
+
+  module_hook<reader_version(const path&, const swarm_options&, const path& own_table)>
+      reader_of_start{"inference"};
 };
 
 void add_modules(registry& into);

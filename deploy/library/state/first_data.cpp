@@ -38,12 +38,21 @@ bool has_revised_reading(const swarm_options& options) {
 
 std::vector<earlier_reading> earlier_readings(const swarm_options& options) {
   const bool sites = has_host_data(options) || has_site_tables(options);
-  return {{with_unrevised_reading(options),
-           sites ? "resumes with the checkpoint's split, which depends on the names of the sites' "
-                   "files: they must be the names that the run began with"
-                 : ""},
-          {with_data_as_at_first(options),
-           "continues as it began: data as they are stored, not scaled"}};
+  std::vector<earlier_reading> all{
+      {with_unrevised_reading(options),
+       sites ? "resumes with the checkpoint's split, which depends on the names of the sites' "
+               "files: they must be the names that the run began with"
+             : ""},
+      {with_data_as_at_first(options),
+       "continues as it began: data as they are stored, not scaled"}};
+  // Without data.shape, the inputs of a row were a square already.
+  auto unshaped = options;
+  if (auto* table = std::get_if<dataset::csv>(&unshaped.data);
+      table != nullptr && table->shape.size() == 2 && table->shape[0] == table->shape[1]) {
+    table->shape.clear();
+    all.push_back({std::move(unshaped), "continues as it began: without data.shape"});
+  }
+  return all;
 }
 
 swarm_options with_data_as_at_first(swarm_options options) {

@@ -15,6 +15,7 @@ std::vector<std::string> file_marks(const swarm_options& options, std::string_vi
   const auto all = lasting_keys(options);
   const key* scale = find_key("data.scale");
   const key* shards = find_key("exchange.shards");  // hosts may differ in it
+  const key* reader = find_key("data.reader");      // earlier releases lack it
   std::vector<std::string> marks;
   const bool reinforcement = strategy::as<strategy::reinforcement>(options.strategy).has_value();
   for (auto section : alike) {
@@ -28,7 +29,7 @@ std::vector<std::string> file_marks(const swarm_options& options, std::string_vi
     std::string values(section == "environment" ? environment : "");
     for (const key* one : all) {
       const bool counts = one->path.starts_with(std::string(section) + '.') && one != scale;
-      if (!counts || one == shards || !one->is_everywhere_alike()) continue;
+      if (!counts || one == shards || one == reader || !one->is_everywhere_alike()) continue;
       values += one->path + ": " + one->write(options).value_or("") + '\n';
     }
     // The first release scaled nothing and says nothing of it, so whoever scales says so.

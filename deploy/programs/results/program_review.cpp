@@ -14,6 +14,7 @@
 #include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 #include "optimizers/programs/statistics/cohort_options.hpp"
+#include "optimizers/programs/statistics/fitted_reader.hpp"
 #include "optimizers/programs/statistics/model_frame.hpp"
 #include "optimizers/programs/statistics/predict.hpp"
 #include "optimizers/programs/statistics/stored_factors.hpp"
@@ -135,6 +136,7 @@ programs::program_results local_results(const programs::program_file& file,
   programs::program_outputs outputs{run.outputs};
   std::set<std::string> remarks;
   std::map<std::string, std::map<std::string, float>> factors;
+  std::set<reader_version> readers;
   double numbers = 0;
   for (const auto& site : run.sites) {
     outputs.sites.push_back(site.name);
@@ -143,10 +145,13 @@ programs::program_results local_results(const programs::program_file& file,
       remarks.insert(site.name + ": " + remark);
     for (const auto& text : site.withdrawals) remarks.insert(site.name + ": " + text);
     factors[site.name] = site.factors;
+    readers.insert(site.reader);
     numbers = std::max(numbers, static_cast<double>(site.sent.numbers_sent));
   }
   auto results = programs::results_of(file, outputs);
   programs::store_factors(factors, results);
+  programs::store_reader(readers.size() == 1 ? *readers.begin() : reader_version::unspecified,
+                         results);
   results.warnings.insert(results.warnings.end(), remarks.begin(), remarks.end());
   results.facts.emplace_back("site_count", static_cast<double>(run.sites.size()));
   results.facts.emplace_back("messages_per_site", static_cast<double>(run.rounds));
@@ -209,6 +214,7 @@ programs::program_results evaluate_results(programs::program_results fitted,
   programs::bundled_options options;
   std::vector<std::string> remarks;
   table = programs::with_stored_factors(fitted, table, site, remarks);
+  table = programs::table_for_evaluation(fitted, table, site, remarks);
   programs::compare_with_variables(fitted, table, remarks);
   if (fitted.program == "boosted_trees") {  // their predictions are a model of one column
     const programs::model_terms terms(fitted.options, programs::option_family(fitted.options),

@@ -86,7 +86,8 @@ class Model:
         """
         return tensors.to_state_dict(self._saved_tensors())
 
-    def predict(self, examples: Any, site: str = "") -> list[str] | Array:
+    def predict(self, examples: Any, site: str = "", *,
+                reader: int | None = None) -> list[str] | Array:
         """Predicts a class or a number for each example.
 
         Missing values are filled as in training. Unknown categories, empty rows and inputs far
@@ -99,6 +100,7 @@ class Model:
                 names any file or folder that `starling predict` reads. A text classifier also
                 takes a list of texts.
             site: The host whose units the examples are in.
+            reader: As `data.reader`, for a file and a model that records no table reader.
 
         Returns:
             The class names, or a float32 array if the model predicts a number.
@@ -108,17 +110,18 @@ class Model:
                 or an infinite value, the file cannot be read, or the site is unknown.
             RuntimeError: The file holds only the parameters of Python clients.
         """
-        found = self._predict(examples, site)
+        found = self._predict(examples, site, reader)
         if not found["classes"]:
             return np.asarray(found["answers"])
         return [found["classes"][int(one)] for one in found["answers"]]
 
-    def probabilities(self, examples: Any, site: str = "") -> Array:
+    def probabilities(self, examples: Any, site: str = "", *, reader: int | None = None) -> Array:
         """Predicts the probability of each class for each example.
 
         Args:
             examples: As for `predict`.
             site: As for `predict`.
+            reader: As for `predict`.
 
         Returns:
             A float32 array of examples × `classes`.
@@ -127,7 +130,7 @@ class Model:
             ValueError: As for `predict`.
             RuntimeError: As for `predict`.
         """
-        found = self._predict(examples, site)
+        found = self._predict(examples, site, reader)
         rows = len(found["answers"])
         return np.reshape(found["probabilities"], (rows, -1 if rows else len(found["classes"])))
 
@@ -181,10 +184,16 @@ class Model:
                                "state_dict() or arrays() into that model, and predict with it")
         return self._model["handle"]
 
-    def _predict(self, examples: Any, site: str) -> _Prediction:
+    def _predict(self, examples: Any, site: str, reader: int | None) -> _Prediction:
         handle = self._handle()
         if isinstance(examples, (str, os.PathLike)):
-            found = _native.predict_file(handle, os.fspath(examples), site)
+            try:
+                found = _native.predict_file(handle, os.fspath(examples), site,
+                                             "auto" if reader is None else str(reader))
+            except ValueError as error:
+                raise ValueError(str(error).replace("--set data.reader", "reader")) from None
+        elif reader is not None:
+            raise ValueError("reader describes a file, but the examples are in memory")
         elif (columns := self._columns(examples)) is not None:
             found = self._predict_table(_inputs.as_cells(columns), site)
         else:

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "messages/types/run_cause.hpp"
+#include "optimizers/core/data/reader_version.hpp"
 
 namespace starling::optimizers {
 
@@ -35,6 +36,7 @@ struct dataset {
   /// Of a text that a given tokenizer has encoded, instead of `token_pairs`.
   std::shared_ptr<const bpe_tokenizer> tokenizer{};
   bool stored_as_bytes = false;  ///< The file holds its inputs as unsigned 8-bit numbers.
+  reader_version reader{};       ///< Of a table, as its options say.
 
   [[nodiscard]] std::size_t size() const { return targets.size(); }
   [[nodiscard]] std::span<const float> input(std::size_t i) const {

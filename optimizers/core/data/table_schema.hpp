@@ -23,6 +23,7 @@ struct site_summary {
   std::vector<std::uint64_t> class_counts{};  ///< Shape: classes, or empty.
   std::vector<std::string> constants{};       ///< As of `site_table`.
   bool label_is_guessed = false;
+  reader_version reader{};  ///< Releases up to 0.4.0 do not report it.
 };
 
 /// How a table became examples, so that another becomes alike: all that a model has to know of the

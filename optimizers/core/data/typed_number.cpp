@@ -8,6 +8,8 @@
 #include <string>
 #include <system_error>
 
+#include "optimizers/core/data/text_encoding.hpp"
+
 namespace starling::optimizers {
 namespace {
 
@@ -209,6 +211,13 @@ decimal_sign decimal_in(std::string_view text) {
   if (as_point && as_comma) return decimal_sign::either;
   if (as_point) return decimal_sign::point;
   return as_comma ? decimal_sign::comma : decimal_sign::none;
+}
+
+bool is_missing_for(reader_version reader, std::string_view text) {
+  if (!is_missing(text)) return false;
+  if (reader != reader_version::v1) return true;
+  const auto word = in_small_letters(text);
+  return word != "-nan" && word != "nat" && word != "<na>";
 }
 
 }  // namespace starling::optimizers

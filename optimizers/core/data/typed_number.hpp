@@ -6,6 +6,8 @@
 
 // Numbers as people, programs and spreadsheets write them into a table.
 
+#include "optimizers/core/data/reader_version.hpp"
+
 namespace starling::optimizers {
 
 /// A finite number and nothing else. `decimal` stands before its fraction: '.' or ','; the other of
@@ -30,6 +32,8 @@ std::optional<float> read_number(const measured& text, char decimal);
 /// point of SAS, the \N of databases, or #N/A and the other errors of a spreadsheet; letters in
 /// either case.
 bool is_missing(std::string_view text);
+/// The same by the rules of `reader`.
+bool is_missing_for(reader_version reader, std::string_view text);
 
 /// 1, true or yes; 0, false or no. Letters in either case, and 1.0 is 1.
 std::optional<bool> read_boolean(std::string_view text);

@@ -70,15 +70,18 @@ inline std::optional<std::size_t> position_in(const std::vector<std::string>& wo
 }
 
 /// "none" and "nil" may be categories.
-inline bool means_missing(std::string_view word) {
-  return is_missing(word) && in_small_letters(word) != "none" && in_small_letters(word) != "nil";
+inline bool means_missing(std::string_view word, reader_version reader = {}) {
+  return is_missing_for(reader, word) && in_small_letters(word) != "none" &&
+         in_small_letters(word) != "nil";
 }
 
 /// Converts the cells of one column.
 class cell_parser {
  public:
-  cell_parser(const column_request& request, char decimal, const column_choice::column& choice)
+  cell_parser(const column_request& request, char decimal, const column_choice::column& choice,
+              reader_version reader = {})
       : request_(request),
+        reader_(reader),
         decimal_(decimal),
         factor_(widened(choice.factor)),
         has_factor_(choice.type == starling::dataset::column::use::number) {
@@ -152,11 +155,11 @@ class cell_parser {
   std::optional<double> convert(std::string_view cell) {
     const auto& absent = request_.missing_codes;
     if (!absent.empty() && position_in(absent, cell, decimal_)) return missing_cell;
-    if (request_.presence_only) return is_missing(cell) ? missing_cell : 1;
+    if (request_.presence_only) return is_missing_for(reader_, cell) ? missing_cell : 1;
     if (!levels_.empty()) return level_of(cell);
     if (request_.read_as == form::plain)
       return is_ascii(cell) ? number_of(cell) : number_of(one_spelling(cell));
-    if (is_missing(cell)) return missing_cell;
+    if (is_missing_for(reader_, cell)) return missing_cell;
     if (request_.read_as != form::hash) return read_date(cell, request_.read_as);
     if (cell.ends_with(".0")) cell.remove_suffix(2);
     return static_cast<double>(messages::substream(0, cell) >> 12U);
@@ -194,7 +197,7 @@ class cell_parser {
     if (const auto known = cache_.find(cell); known != cache_.end()) return known->second;
     const auto index = position_in(levels_, cell, decimal_);
     const auto word = in_small_letters(cell);
-    const bool is_other = !index && !means_missing(cell);
+    const bool is_other = !index && !means_missing(cell, reader_);
     if (is_other && request_.read_as != form::match) return std::nullopt;
     if (!index && word == "unknown") missing_words_.insert(quoted_cell(cell));
     const double value = index ? static_cast<double>(*index) : is_other ? -1 : missing_cell;
@@ -203,6 +206,7 @@ class cell_parser {
   }
 
   const column_request& request_;
+  reader_version reader_;
   std::set<std::string> missing_words_;
   char decimal_;
   double factor_;

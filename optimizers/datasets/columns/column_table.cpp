@@ -63,11 +63,12 @@ bool takes_numbers(const typed_column& column, const column_request& request) {
 
 std::optional<table_fault> read_column(const typed_column& column, const column_request& request,
                                        const column_choice::column& choice, const chosen_rows& rows,
-                                       std::size_t into, column_values& out) {
+                                       reader_version reader, std::size_t into,
+                                       column_values& out) {
   const auto* const coded = request.missing_codes.empty() ? nullptr : column.unconverted.get();
   auto of_cells = request;
   if (coded != nullptr) of_cells.missing_codes.clear();
-  cell_parser parser(of_cells, column.decimal, choice);
+  cell_parser parser(of_cells, column.decimal, choice, reader);
   auto& cells = out.columns[into];
   if (!column.remark.empty()) {
     out.remarks.push_back(attributed(
@@ -86,7 +87,7 @@ std::optional<table_fault> read_column(const typed_column& column, const column_
       cells[i] = is_date ? std::floor(numbers[rows[i]]) : numbers[rows[i]] * parser.factor();
     return std::nullopt;
   }
-  label_reading labels(column, request);
+  label_reading labels(column, request, reader);
   std::string buffer;
   cells.reserve(rows.count);
   for (std::size_t i = 0; i < rows.count; ++i) {
@@ -152,6 +153,9 @@ struct column_table::source {
   std::string file;
   column_cache cache;
   column_choice choice;
+  shared_source unmapped;  ///< Null for columns in memory without options.
+  starling::dataset::csv options;
+  std::vector<std::string> remarks;
 };
 
 column_table::column_table(std::shared_ptr<const source> data) : source_(std::move(data)) {
@@ -187,6 +191,15 @@ result<column_table, data_error> column_table::parse(std::string bytes,
 result<column_table, data_error> column_table::from_source(shared_source from,
                                                            const starling::dataset::csv& options) {
   const auto file = options.path.string();
+  shared_source unmapped;
+  try {
+    unmapped = source_for_reader(from, options.reader);
+  } catch (const text_fault& error) {
+    return failure{table_error(file, error.fault)};
+  } catch (const std::runtime_error& error) {
+    return failure{table_error(options.path, source_error(*from, error))};
+  }
+  from = unmapped;
   try {
     if (const auto mapping = mapping_file_of(options); !mapping.empty())
       from = mapped(std::move(from), read_mapping_file(mapping, options.path));
@@ -196,7 +209,26 @@ result<column_table, data_error> column_table::from_source(shared_source from,
   }
   auto choice = choose_columns(from->names, {.columns = options.columns});
   if (!choice) return failure{table_error(file, choice.error())};
-  return column_table(std::make_shared<source>(file, std::move(from), *std::move(choice)));
+  auto data = std::make_shared<source>(file, std::move(from), *std::move(choice));
+  data->unmapped = std::move(unmapped);
+  data->options = options;
+  data->remarks = remarks_on_foreign_mappings(options);
+  return column_table(std::move(data));
+}
+
+reader_version column_table::reader() const {
+  return source_->options.reader;
+}
+
+result<column_table, data_error> column_table::with_reader(reader_version version) const {
+  if (!source_->unmapped || version == reader()) return *this;
+  auto options = source_->options;
+  options.reader = version;
+  auto table = from_source(source_->unmapped, options);
+  if (!table) return table;
+  table->every_row_ = every_row_;
+  if (table->names() == names()) table->kept_ = kept_;
+  return table->with_factors(factors());
 }
 
 result<column_table, data_error> column_table::from_columns(std::string name,
@@ -279,6 +311,7 @@ result<column_values, data_error> column_table::view(
   column_values out{rows.count, std::vector<std::vector<double>>(requests.size()),
                     origin().remarks};
   out.views.resize(requests.size());
+  out.remarks.insert(out.remarks.end(), source_->remarks.begin(), source_->remarks.end());
   if (!every_row_) out.remarks.insert(out.remarks.end(), all.remarks.begin(), all.remarks.end());
   if (!rows.positions) out.lines = all.lines;
   for (std::size_t i = 0; rows.positions && i < rows.count; ++i)
@@ -296,7 +329,7 @@ result<column_values, data_error> column_table::view(
           "column " + quoted_cell(request.name) + " is in " + quoted_cell(units[positions[i]]) +
               " and is not converted; if other tables differ, give it a factor in `columns`"));
     }
-    if (const auto fault = read_column(*loaded->second[i], request, choice, rows, i, out))
+    if (const auto fault = read_column(*loaded->second[i], request, choice, rows, reader(), i, out))
       return reject(*fault);
   }
   return out;

@@ -129,6 +129,12 @@ class column_table {
   /// The table with these factors instead of its own. Those of columns that it lacks are ignored.
   [[nodiscard]] column_table with_factors(const std::map<std::string, float>& factors) const;
 
+  /// As its options say. Columns in memory do not depend on it.
+  [[nodiscard]] reader_version reader() const;
+  /// The same table by the rules of another reader. A query runs again.
+  [[nodiscard]] messages::result<column_table, data_error> with_reader(
+      reader_version version) const;
+
  private:
   struct source;
   explicit column_table(std::shared_ptr<const source> data);

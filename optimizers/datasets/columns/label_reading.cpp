@@ -20,9 +20,22 @@ std::optional<bool> truth_of_label(std::string_view label) {
   return std::nullopt;
 }
 
+/// Reader 1 takes the codes for numbers also where the labels mean yes and no.
+bool v1_uses_labels(const typed_column& column, const std::vector<std::string>& levels) {
+  int balance = 0;
+  for (const auto& [code, label] : column.labels) {
+    const auto number = read_float64(label, '.');
+    if (levels.empty() && number && number != read_float64(code, '.')) return true;
+    balance +=
+        int{position_in(levels, code).has_value()} - int{position_in(levels, label).has_value()};
+  }
+  return !levels.empty() && balance <= 0;
+}
+
 }  // namespace
 
-label_reading::label_reading(const typed_column& column, const column_request& request)
+label_reading::label_reading(const typed_column& column, const column_request& request,
+                             reader_version reader)
     : request_(request) {
   int balance = 0;
   for (const auto& [code, label] : column.labels) {
@@ -38,11 +51,15 @@ label_reading::label_reading(const typed_column& column, const column_request& r
   const auto& levels = request.levels;
   const bool wants_truths =
       levels.size() == 2 && position_in(levels, "yes") && position_in(levels, "no");
-  uses_labels_ = !request.presence_only &&
-                 (!levels.empty() ? (wants_truths && labels_are_numbers()) || balance <= 0
-                                  : !wants_numbers || labels_are_numbers());
+  if (reader == reader_version::v1) {
+    uses_labels_ = v1_uses_labels(column, levels);
+  } else {
+    uses_labels_ = !request.presence_only &&
+                   (!levels.empty() ? (wants_truths && labels_are_numbers()) || balance <= 0
+                                    : !wants_numbers || labels_are_numbers());
+  }
   for (auto& [code, one] : meanings_) {
-    const bool is_absent = means_missing(one.label) && !position_in(request.levels, code);
+    const bool is_absent = means_missing(one.label, reader) && !position_in(request.levels, code);
     one.text = uses_labels_ || one.label.empty() ? one.label : is_absent ? "" : code;
     if (const auto truth = uses_truth_ ? truth_of_label(one.label) : std::nullopt)
       one.text = *truth ? "yes" : "no";

@@ -12,7 +12,8 @@ namespace starling::optimizers {
 /// Decides whether a request reads a labelled column by its labels or by its codes, never by both.
 class label_reading {
  public:
-  label_reading(const typed_column& column, const column_request& request);
+  label_reading(const typed_column& column, const column_request& request,
+                reader_version reader = {});
 
   /// What stands for a stored cell.
   [[nodiscard]] std::string_view text_of(std::string_view code);

@@ -54,6 +54,8 @@ class text_source final : public typed_source {
  public:
   text_source(table_text table, table_dialect dialect, bool may_have_total)
       : text_(std::move(table.text)),
+        options_(std::move(table.options)),
+        has_own_names_(!table.names.empty()),
         dialect_(std::move(dialect)),
         may_have_total_(may_have_total) {
     format = table.format.empty() ? "delimited text" : table.format;
@@ -62,6 +64,17 @@ class text_source final : public typed_source {
     decimal = dialect_.decimal;
     remarks = std::move(table.remarks);
     remarks.insert(remarks.end(), dialect_.remarks.begin(), dialect_.remarks.end());
+  }
+
+  [[nodiscard]] shared_source with_reader(reader_version reader) const override {
+    if (has_own_names_ || reader == or_latest(options_.reader)) return nullptr;
+    auto options = options_;
+    options.reader = reader;
+    auto dialect = find_dialect(text_, options);
+    if (!dialect) throw text_fault(dialect.error());
+    if (dialect->separator == dialect_.separator) return nullptr;
+    return source_of_text({text_, "utf-8", std::move(options)}, *std::move(dialect),
+                          may_have_total_);
   }
 
   [[nodiscard]] source_columns read(const std::vector<std::size_t>& positions) const override {
@@ -117,6 +130,8 @@ class text_source final : public typed_source {
 
  private:
   std::string text_;
+  starling::dataset::csv options_;
+  bool has_own_names_;
   table_dialect dialect_;
   bool may_have_total_;
 };

@@ -148,7 +148,7 @@ result<data_split, data_error> load_declared_arrays(const raw_options& raw,
 
 result<data_split, data_error> load_declared_table(const starling::dataset::csv& table,
                                                    const declared_schema& schema) {
-  auto bytes = read_table_bytes(table.path);
+  auto bytes = read_table_bytes(table.path, table.reader);
   if (!bytes) return failure{bytes.error()};
   return read_declared_table(*std::move(bytes), table, schema);
 }

@@ -109,6 +109,7 @@ class declared_reader {
     rows_.name = options_.path.stem().string();
     rows_.features = rows_.feature_names.size();
     rows_.shape = options_.shape;
+    rows_.reader = options_.reader;
     rows_.target_name = how_.names[label_];
     if (!options_.regression) rows_.class_names = schema_.classes;
     rows_.classes = rows_.class_names.size();

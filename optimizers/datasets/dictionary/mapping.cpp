@@ -1,5 +1,6 @@
 #include "optimizers/datasets/dictionary/mapping.hpp"
 
+#include <algorithm>
 #include <map>
 
 #include "optimizers/core/data/whole_file.hpp"
@@ -9,6 +10,12 @@ namespace starling::optimizers {
 
 namespace {
 
+const std::vector<std::string>& mapped_variable_keys() {
+  static const std::vector<std::string> keys{"column", "values", "missing", "factor",
+                                             "offset", "unit",   "date"};
+  return keys;
+}
+
 mapped_variable read_mapped(const yaml_entry& given) {
   if (given.value.IsScalar()) return {given.name, given.text() == "absent" ? "" : given.text()};
   mapped_variable made{given.name, given.name};
@@ -17,8 +24,7 @@ mapped_variable read_mapped(const yaml_entry& given) {
     made.from.push_back(from);
     made.to.push_back(to);
   };
-  for (const auto& key :
-       given.entries({"column", "values", "missing", "factor", "offset", "unit", "date"})) {
+  for (const auto& key : given.entries(mapped_variable_keys())) {
     if (key.name == "column") made.column = key.text();
     if (key.name == "factor") made.factor = key.number();
     if (key.name == "offset") made.offset = key.number();
@@ -62,15 +68,10 @@ table_mapping mapping_of_site(const yaml_entry& datasets, const std::filesystem:
   return found[0];
 }
 
-}  // namespace
-
-table_mapping parse_mapping(const std::string& text) {
-  return mapping_in(yaml_entry::parse(text));
-}
-
-std::filesystem::path mapping_file_of(const starling::dataset::csv& options) {
+/// The files beside the table that have the name of a mapping, the most specific first.
+std::vector<std::filesystem::path> mapping_candidates(const starling::dataset::csv& options) {
   std::error_code absent;
-  if (!options.mapping.empty() || !exists(options.path, absent)) return options.mapping;
+  if (!options.mapping.empty() || !exists(options.path, absent)) return {};
   const auto table =
       absolute(options.path.has_filename() ? options.path : options.path.parent_path());
   const auto unpacked = table.extension() == ".gz" ? table.stem() : table.filename();
@@ -80,15 +81,81 @@ std::filesystem::path mapping_file_of(const starling::dataset::csv& options) {
   for (std::filesystem::directory_iterator at(table.parent_path(), absent), end;
        at != end && beside.size() < listed_max; at.increment(absent))
     beside.emplace(in_small_letters(at->path().filename().string()), at->path());
+  std::vector<std::filesystem::path> found;
   for (const auto& start : {table.filename().string() + '.', unpacked.string() + '.',
                             unpacked.stem().string() + '.', std::string()}) {
     for (const auto& name : {start + "mapping.yaml", start + "mapping.yml"}) {
-      if (exists(symlink_status(table.parent_path() / name, absent)))
-        return table.parent_path() / name;
-      if (beside.contains(in_small_letters(name))) return beside.at(in_small_letters(name));
+      auto file = table.parent_path() / name;
+      if (!exists(symlink_status(file, absent))) {
+        if (!beside.contains(in_small_letters(name))) continue;
+        file = beside.at(in_small_letters(name));
+      }
+      if (std::ranges::count(found, file) == 0) found.push_back(std::move(file));
     }
   }
-  return {};
+  return found;
+}
+
+/// Whether it is a map of the keys of a variable, and of no others.
+bool resembles_variable(const YAML::Node& node) {
+  return node.IsMap() && node.size() > 0 &&
+         std::all_of(node.begin(), node.end(), [](const auto& key) {
+           return std::ranges::count(mapped_variable_keys(), key.first.Scalar()) > 0;
+         });
+}
+
+/// Also where the key `variables` is misspelt or forgotten.
+bool resembles_mapping(const std::string& text) {
+  const bool names_variables = text.find("variables") != text.npos;
+  try {
+    const auto document = yaml_entry::parse(text).value;
+    return document.IsMap() &&
+           std::any_of(document.begin(), document.end(), [&](const auto& entry) {
+             const auto key = in_small_letters(entry.first.Scalar());
+             const bool is_variables =
+                 key.starts_with("variab") || key == "vars" ||
+                 std::ranges::is_permutation(key, std::string_view("variables"));
+             const YAML::Node value = entry.second;
+             const bool holds_variable =
+                 value.IsMap() && std::any_of(value.begin(), value.end(), [](const auto& one) {
+                   return resembles_variable(one.second);
+                 });
+             return is_variables || (key == "datasets" && names_variables) ||
+                    resembles_variable(value) || holds_variable;
+           });
+  } catch (const dictionary_error&) {
+    return names_variables;
+  }
+}
+
+}  // namespace
+
+table_mapping parse_mapping(const std::string& text) {
+  return mapping_in(yaml_entry::parse(text));
+}
+
+bool is_foreign_mapping(const std::filesystem::path& file) {
+  auto bytes = read_part(file, 0, dictionary_bytes_max + 1);
+  if (!bytes) return false;
+  const auto text = decode_text(*std::move(bytes), "");
+  return text && !text->text.empty() && !resembles_mapping(text->text);
+}
+
+std::filesystem::path mapping_file_of(const starling::dataset::csv& options) {
+  for (const auto& file : mapping_candidates(options)) {
+    if (!is_foreign_mapping(file)) return file;
+  }
+  return options.mapping;
+}
+
+std::vector<std::string> remarks_on_foreign_mappings(const starling::dataset::csv& options) {
+  std::vector<std::string> remarks;
+  for (const auto& file : mapping_candidates(options)) {
+    if (!is_foreign_mapping(file)) break;
+    remarks.push_back(file.filename().string() +
+                      " beside the table is not used: it lacks the key variables");
+  }
+  return remarks;
 }
 
 table_mapping read_mapping_file(const std::filesystem::path& file,

@@ -28,6 +28,12 @@ table_mapping parse_mapping(const std::string& text);
 /// `options.mapping`, or else NAME.mapping.yaml or mapping.yaml beside the table; empty: none.
 std::filesystem::path mapping_file_of(const starling::dataset::csv& options);
 
+/// Whether a file with the name of a mapping belongs to another tool. One that looks like an
+/// attempt at a mapping, or cannot be read, does not, so that its mistake is reported.
+bool is_foreign_mapping(const std::filesystem::path& file);
+/// A remark for each file beside the table that `mapping_file_of` has skipped for that reason.
+std::vector<std::string> remarks_on_foreign_mappings(const starling::dataset::csv& options);
+
 /// Reads the key `variables` of a file. In a site's file, it is that of the data set at `table`, or
 /// else of the only data set that has the key. Throws: std::invalid_argument, with file and line.
 table_mapping read_mapping_file(const std::filesystem::path& file,

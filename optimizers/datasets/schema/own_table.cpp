@@ -74,7 +74,7 @@ result<own_table, data_error> read_own_table(std::string name,
   own_table out;
   out.options = options;
   out.seed = seed;
-  auto bytes = read_table_bytes(options.path);
+  auto bytes = read_table_bytes(options.path, options.reader);
   if (!bytes) return failure{bytes.error()};
   // The bytes are kept for a second reading, after the sites have agreed.
   if (auto wrong = memory_error(options.path.string(), bytes->size())) return failure{*wrong};
@@ -100,6 +100,7 @@ result<own_table, data_error> read_own_table(std::string name,
   if (own->examples.train->size() >= options.smallest_cell)
     summary.constants = std::move(own->constants);
   std::erase_if(summary.constants, [](const auto& one) { return !can_be_told(one); });
+  summary.reader = or_latest(options.reader);
   summary.label_is_guessed = own->label_is_guessed;
   out.told.schema.summary = std::move(summary);
   if (options.verbatim) out.told.schema.summary.reset();
@@ -155,6 +156,7 @@ result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joi
                                     : "tables of " + std::to_string(tables.size()) + " members";
     half->features = schema.inputs.size();
     if (!tables.empty()) half->shape = tables.front().options.shape;
+    if (!tables.empty()) half->reader = tables.front().options.reader;
     half->classes = schema.classes.size();
     half->class_names = schema.classes;
     half->feature_names = schema.inputs;

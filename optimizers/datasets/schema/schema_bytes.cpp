@@ -96,7 +96,8 @@ bool can_be_told(const std::string& name) {
 std::vector<std::uint8_t> to_msgpack(const table_schema& told) {
   msgpack::sbuffer bytes;
   msgpack::packer to(bytes);
-  to.pack_map(told.summary ? 13 : 7);
+  const bool has_reader = told.summary && told.summary->reader != reader_version::unspecified;
+  to.pack_map((told.summary ? 13U : 7U) + (has_reader ? 1U : 0U));
   const auto add = [&to](const char* key, const auto& what) {
     to.pack(key);
     to.pack(what);
@@ -115,6 +116,7 @@ std::vector<std::uint8_t> to_msgpack(const table_schema& told) {
     add("class_counts", summary->class_counts);
     add("constants", summary->constants);
     add("label_guessed", summary->label_is_guessed);
+    if (has_reader) add("reader", static_cast<std::uint8_t>(summary->reader));
   }
   return {bytes.data(), bytes.data() + bytes.size()};
 }
@@ -149,6 +151,8 @@ messages::result<table_schema, std::string> schema_from_msgpack(
       read("class_counts", summary.class_counts);
       read("constants", summary.constants);
       read("label_guessed", summary.label_is_guessed);
+      if (map.contains("reader"))
+        summary.reader = reader_version{map.at("reader").as<std::uint8_t>()};
     }
   } catch (const std::exception& e) {  // of msgpack-c, or a key that is missing
     return failure{"no schema in msgpack: " + std::string(e.what())};

@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <string>
 
+#include "optimizers/core/data/reader_version.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/datasets/sources/typed_column.hpp"
 
@@ -17,7 +18,8 @@ struct time_scale {
 };
 
 /// Stata, SPSS and SAS mark dates only by how they display them. `file_format` is ReadStat's name.
-inline time_scale scale_of_display(const std::string& file_format, const std::string& display) {
+inline time_scale scale_of_display(const std::string& file_format, const std::string& display,
+                                   reader_version reader = {}) {
   using kind = typed_column::kind;
   constexpr double year_1960 = -3653, october_1582 = -141'428, seconds = 86'400;
   auto name = in_small_letters(display);
@@ -29,6 +31,10 @@ inline time_scale scale_of_display(const std::string& file_format, const std::st
     if (is({"%tc"})) return {kind::date, 1000 * seconds, year_1960};
     return is({"%td", "%d"}) ? time_scale{kind::date, 1, year_1960} : time_scale{};
   }
+  const bool is_known_to_v1 =
+      is({"date", "adate", "edate", "jdate", "sdate", "ymdhms", "e8601dt", "is8601dt", "b8601dt",
+          "yymmdd", "mmddyy", "ddmmyy", "e8601da", "is8601da", "b8601da", "weekdate", "worddate"});
+  if (reader == reader_version::v1 && !is_known_to_v1) return {};
   if (file_format == "sav" || file_format == "por") {
     if (is({"date", "adate", "edate", "jdate", "sdate", "ymdhms", "moyr", "qyr", "wkyr"}))
       return {kind::date, seconds, october_1582};

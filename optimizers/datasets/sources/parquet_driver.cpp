@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/core/machine/shared_library_driver.hpp"
 #include "optimizers/datasets/sources/parquet_footer.hpp"
 #include "optimizers/datasets/sources/table_file_driver.hpp"
@@ -78,6 +79,10 @@ class duckdb_session {
   }
   [[nodiscard]] int type(std::uint64_t column) {
     return library_.ask<int>("duckdb_column_type", &result_, column);
+  }
+
+  [[nodiscard]] std::string name(std::uint64_t column) {
+    return library_.ask<const char*>("duckdb_column_name", &result_, column);
   }
 
   void read_into(std::vector<typed_column>& columns) {
@@ -193,6 +198,20 @@ class parquet_source final : public typed_source {
     duckdb();
   }
 
+  [[nodiscard]] shared_source with_reader(reader_version reader) const override {
+    if (reader == reader_) return nullptr;
+    auto other = std::make_shared<parquet_source>(*this);
+    other->reader_ = reader;
+    duckdb_session session;
+    describe_columns(session);
+    for (std::size_t i = 0; i < names.size(); ++i) {
+      const auto at = positions_[i];
+      other->names[i] =
+          one_spelling(reader == reader_version::v1 ? session.name(at) : footer_.columns[at].name);
+    }
+    return other;
+  }
+
   [[nodiscard]] source_columns read(const std::vector<std::size_t>& positions) const override {
     const auto cells = footer_.rows * std::max<std::size_t>(positions.size(), 1);
     if (footer_.rows > elements_max || cells > elements_max || memory_error({}, 8 * cells))
@@ -200,23 +219,33 @@ class parquet_source final : public typed_source {
     std::vector<typed_column> columns(positions.size());
     if (positions.empty()) return finished_columns({}, footer_.rows);
     duckdb_session session;
-    const auto from = " FROM read_parquet('" + file_->path() + "')";
-    session.start("SELECT *" + from + " LIMIT 0");
-    if (session.width() != footer_.columns.size())
-      throw std::runtime_error("its metadata are damaged");
+    describe_columns(session);
     std::string query;
     for (std::size_t i = 0; i < positions.size(); ++i) {
       const auto at = positions_[positions[i]];
       query.append(i == 0 ? "SELECT " : ", ") +=
-          selection_of(at, session.type(at), footer_.columns[at], columns[i]);
+          reader_ == reader_version::v1
+              ? '#' + std::to_string(at + 1) + "::VARCHAR"
+              : selection_of(at, session.type(at), footer_.columns[at], columns[i]);
     }
-    session.start(query + from);
+    session.start(query + from_clause());
     session.read_into(columns);
     return finished_columns(std::move(columns), footer_.rows);
   }
 
  private:
+  [[nodiscard]] std::string from_clause() const {
+    return " FROM read_parquet('" + file_->path() + "')";
+  }
+
+  void describe_columns(duckdb_session& session) const {
+    session.start("SELECT *" + from_clause() + " LIMIT 0");
+    if (session.width() != footer_.columns.size())
+      throw std::runtime_error("its metadata are damaged");
+  }
+
   std::shared_ptr<const table_file> file_;
+  reader_version reader_ = latest_reader;
   parquet_footer footer_;
   std::vector<std::size_t> positions_;  ///< Of `names`, in the file.
 };

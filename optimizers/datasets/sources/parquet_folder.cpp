@@ -65,6 +65,13 @@ class parquet_folder final : public typed_source {
     names = names_ = names_of(files_[0], *open_parquet(table_file::open(files_[0])));
   }
 
+  [[nodiscard]] shared_source with_reader(reader_version reader) const override {
+    if (reader == reader_) return nullptr;
+    auto other = std::make_shared<parquet_folder>(*this);
+    other->reader_ = reader;
+    return other;
+  }
+
   [[nodiscard]] source_columns read(const std::vector<std::size_t>& positions) const override {
     std::vector<typed_column> columns(positions.size());
     std::size_t rows = 0;
@@ -74,7 +81,7 @@ class parquet_folder final : public typed_source {
         throw std::runtime_error(file.string() + " has other columns than " + files_[0].string());
       auto stored = positions;
       std::erase_if(stored, [&](std::size_t at) { return at >= part->names.size(); });
-      const auto read = part->read(stored);
+      const auto read = source_for_reader(part, reader_)->read(stored);
       if ((rows += read.rows.count) * positions.size() > elements_max)
         throw std::runtime_error("it has too many rows");
       auto partition = partition_of(file.lexically_relative(folder_));
@@ -97,6 +104,7 @@ class parquet_folder final : public typed_source {
   }
 
   std::filesystem::path folder_;
+  reader_version reader_ = latest_reader;
   std::vector<std::filesystem::path> files_;
   std::vector<std::string> names_;  ///< As the files spell them.
 };

@@ -17,6 +17,7 @@ namespace {
 /// As in pg_type.
 enum postgresql_type : unsigned {
   pg_boolean = 16,
+  pg_text = 25,
   pg_float4 = 700,
   pg_float8 = 701,
   pg_timestamptz = 1184,
@@ -50,6 +51,12 @@ void require_no_password(const std::string& address) {
     throw std::runtime_error("its address has a password; put that in ~/.pgpass or PGPASSWORD");
 }
 
+void* connect_to_database(const std::string& address) {
+  const std::array<const char*, 4> keys{"connect_timeout", "dbname", "client_encoding", nullptr};
+  const std::array<const char*, 4> settings{"30", address.c_str(), "UTF8", nullptr};
+  return libpq().ask<void*>("PQconnectdbParams", keys.data(), settings.data(), 1);
+}
+
 /// The session gets the zone of the database, and not that in PGTZ of whoever runs the query.
 void* connect_in_own_zone(const std::string& address) {
   static std::mutex changing;
@@ -57,9 +64,7 @@ void* connect_in_own_zone(const std::string& address) {
   const char* const given = std::getenv("PGTZ");
   const std::string zone = given == nullptr ? "" : given;
   if (given != nullptr) ::setenv("PGTZ", "default", 1);
-  const std::array<const char*, 4> keys{"connect_timeout", "dbname", "client_encoding", nullptr};
-  const std::array<const char*, 4> settings{"30", address.c_str(), "UTF8", nullptr};
-  void* const server = libpq().ask<void*>("PQconnectdbParams", keys.data(), settings.data(), 1);
+  void* const server = connect_to_database(address);
   if (given != nullptr) ::setenv("PGTZ", zone.c_str(), 1);
   return server;
 }
@@ -106,14 +111,36 @@ typed_column postgresql_column(unsigned type, void* server) {
   return column;
 }
 
-}  // namespace
+class postgresql_source final : public stored_source {
+ public:
+  postgresql_source(std::string address, std::string query, reader_version reader)
+      : address_(std::move(address)), query_(std::move(query)), reader_(reader) {
+    run_query();
+  }
 
-std::shared_ptr<typed_source> open_postgresql(const std::string& address,
-                                              const std::string& query) {
+  [[nodiscard]] shared_source with_reader(reader_version reader) const override {
+    if (reader == reader_) return nullptr;
+    auto other = std::make_shared<postgresql_source>(address_, query_, reader);
+    if (other->names.size() != names.size()) throw std::runtime_error("its columns have changed");
+    other->format = format;
+    other->names = names;
+    return other;
+  }
+
+ private:
+  void run_query();
+
+  std::string address_;
+  std::string query_;
+  reader_version reader_;
+};
+
+void postgresql_source::run_query() {
   constexpr int command_done = 1, rows_done = 2, has_row = 9;
   const auto& pq = libpq();
-  require_no_password(address);
-  void* const server = connect_in_own_zone(address);
+  require_no_password(address_);
+  const bool is_typed = reader_ != reader_version::v1;
+  void* const server = is_typed ? connect_in_own_zone(address_) : connect_to_database(address_);
   const auto connection = pq.own(server, "PQfinish");
   const auto require = [&](bool succeeded) {
     if (succeeded) return;
@@ -122,18 +149,20 @@ std::shared_ptr<typed_source> open_postgresql(const std::string& address,
                                              : message.substr(0, message.find('\n')));
   };
   require(pq.ask<int>("PQstatus", server) == 0);
-  const auto begun = pq.own(pq.ask<void*>("PQexec", server,
-                                          "BEGIN READ ONLY; SET DateStyle = ISO; SET IntervalStyle "
-                                          "= iso_8601; SET extra_float_digits = 3"),
-                            "PQclear");
+  std::string begin = "BEGIN READ ONLY; SET DateStyle = ISO; SET extra_float_digits = 3";
+  if (is_typed) begin += "; SET IntervalStyle = iso_8601";
+  const auto begun = pq.own(pq.ask<void*>("PQexec", server, begin.c_str()), "PQclear");
   require(pq.ask<int>("PQresultStatus", begun.get()) == command_done);
   // This form takes one statement, so the query cannot end the transaction and go on.
-  require(pq.ask<int>("PQsendQueryParams", server, query.c_str(), 0, nullptr, nullptr, nullptr,
+  require(pq.ask<int>("PQsendQueryParams", server, query_.c_str(), 0, nullptr, nullptr, nullptr,
                       nullptr, 0) == 1);
   require(pq.ask<int>("PQsetSingleRowMode", server) == 1);
   auto* const cell_of = pq.function<const char*(void*, int, int)>("PQgetvalue");
-  auto* const type_of = pq.function<unsigned(void*, int)>("PQftype");
-  const auto table = std::make_shared<stored_source>();
+  auto* const stored_type = pq.function<unsigned(void*, int)>("PQftype");
+  const auto type_of = [&](void* row, int column) {
+    const unsigned type = stored_type(row, column);
+    return is_typed || type == pg_boolean ? type : unsigned{pg_text};
+  };
   std::vector<typed_column> columns;
   for (std::size_t rows = 0;; ++rows) {
     void* const row = pq.ask<void*>("PQgetResult", server);
@@ -141,18 +170,25 @@ std::shared_ptr<typed_source> open_postgresql(const std::string& address,
     const int status = pq.ask<int>("PQresultStatus", row);
     require(status == has_row || status == rows_done);
     for (int i = 0; rows == 0 && i < pq.ask<int>("PQnfields", row); ++i) {
-      table->names.emplace_back(pq.ask<const char*>("PQfname", row, i));
+      names.emplace_back(pq.ask<const char*>("PQfname", row, i));
       columns.push_back(postgresql_column(type_of(row, i), server));
     }
     if (status == rows_done) {
-      table->all = finished_columns(std::move(columns), rows);
-      return table;
+      all = finished_columns(std::move(columns), rows);
+      return;
     }
     if (rows * (columns.size() + 1) > elements_max)
       throw std::runtime_error("it gives too many rows");
     for (int i = 0; i < std::ssize(columns); ++i)
       add_postgresql_cell(cell_of(row, 0, i), type_of(row, i), columns.begin()[i]);
   }
+}
+
+}  // namespace
+
+std::shared_ptr<typed_source> open_postgresql(const std::string& address,
+                                              const std::string& query) {
+  return std::make_shared<postgresql_source>(address, query, latest_reader);
 }
 
 }  // namespace starling::optimizers

@@ -4,12 +4,14 @@
 #include <cstdio>
 #include <functional>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/core/data/typed_number.hpp"
 #include "optimizers/core/machine/shared_library_driver.hpp"
+#include "optimizers/datasets/formats/workbook.hpp"
 #include "optimizers/datasets/sources/display_formats.hpp"
 #include "optimizers/datasets/sources/sas_checks.hpp"
 #include "optimizers/datasets/sources/table_file_driver.hpp"
@@ -128,11 +130,31 @@ class readstat_pass {
   std::string error_;
 };
 
+/// Reader 1 has labels only where each value has one, and no two are the same.
+void drop_ambiguous_labels(typed_column& column) {
+  if (column.labels.empty()) return;
+  std::set<std::string_view> distinct;
+  for (const auto& one : column.labels) distinct.insert(one.second);
+  bool keeps = distinct.size() == column.labels.size();
+  std::string buffer;
+  for (std::size_t row = 0; keeps && row < column.size(); ++row) {
+    const auto code = column.stored(row, buffer);
+    keeps = code.empty() || column.labels.contains(code);
+  }
+  if (keeps) return;
+  column.labels.clear();
+  column.remark = "it is read without its labels, which do not tell all its values apart";
+}
+
 class labelled_source final : public typed_source {
  public:
   labelled_source(std::shared_ptr<const table_file> file, std::string file_format,
-                  const std::filesystem::path& path, std::string encoding)
-      : file_(std::move(file)), format_(std::move(file_format)), encoding_(std::move(encoding)) {
+                  const std::filesystem::path& path, std::string encoding, reader_version reader)
+      : file_(std::move(file)),
+        format_(std::move(file_format)),
+        path_(path),
+        reader_(reader),
+        given_encoding_(std::move(encoding)) {
     const file_reader part = [this](auto offset, auto size) { return file_->part(offset, size); };
     if (format_ == "xport") require_one_sas_member(part);
     if (format_ == "sas7bdat") sas_ = read_sas_rows(part);
@@ -149,6 +171,14 @@ class labelled_source final : public typed_source {
       if (std::error_code absent; is_sas() && is_regular_file(catalog, absent))
         with_any_texts([&](bool raw) { read_catalog(catalog, raw); });
     }
+  }
+
+  [[nodiscard]] shared_source with_reader(reader_version reader) const override {
+    if (reader == reader_) return nullptr;
+    auto other = std::make_shared<labelled_source>(file_, format_, path_, given_encoding_, reader);
+    other->format = format;
+    for (auto& name : other->names) name = one_spelling(name);
+    return other;
   }
 
   [[nodiscard]] source_columns read(const std::vector<std::size_t>& positions) const override {
@@ -201,7 +231,7 @@ class labelled_source final : public typed_source {
   [[nodiscard]] double number_of(readstat_value value) const {
     constexpr int float32 = 4;
     const double x = double_of_(value);
-    if (type_of_(value) == float32) return widened(static_cast<float>(x));
+    if (type_of_(value) == float32 && !is_v1_) return widened(static_cast<float>(x));
     // The digits of a portable file are to the base 30, and give no more than 15 decimal ones.
     return is_portable_ && std::isfinite(x) ? read_float64(number_as_field(x, '.'), '.').value_or(x)
                                             : x;
@@ -234,8 +264,8 @@ class labelled_source final : public typed_source {
       names.push_back(decoded(ask("readstat_variable_get_name"), raw));
       variables_.push_back(
           {text_or_empty(label_set),
-           scale_of_display(format_, text_or_empty(ask("readstat_variable_get_format"))),
-           is_sas() ? std::max(bits, 0) : 0});
+           scale_of_display(format_, text_or_empty(ask("readstat_variable_get_format")), reader_),
+           is_sas() && !is_v1_ ? std::max(bits, 0) : 0});
       return true;
     };
     keep_labels(pass, raw);
@@ -252,6 +282,11 @@ class labelled_source final : public typed_source {
     if (is_text(value)) return to.add_text(decoded(text_of_(value), raw));
     double x = number_of(value);
     if (of.mantissa_bits > 0) x = untruncated(x, of.mantissa_bits);
+    if (is_v1_ && of.scale.what == typed_column::kind::date) {
+      constexpr double spreadsheet_1970 = 25'569;
+      const double day = x / of.scale.per_day + (of.scale.origin + spreadsheet_1970);
+      return to.add_text(calendar_text(day).value_or(exact_field(x)));
+    }
     to.add(to.what == typed_column::kind::number ? x : x / of.scale.per_day + of.scale.origin);
   }
 
@@ -263,7 +298,7 @@ class labelled_source final : public typed_source {
       const auto& one = variables_[positions[i]];
       places[positions[i]] = i;
       if (labels_.contains(one.label_set)) columns[i].labels = labels_.at(one.label_set);
-      if (columns[i].labels.empty() || !is_sas()) columns[i].what = one.scale.what;
+      if (columns[i].labels.empty() || !is_sas() || is_v1_) columns[i].what = one.scale.what;
       if (columns[i].what != typed_column::kind::number) columns[i].labels.clear();
     }
     auto order = positions;
@@ -289,13 +324,18 @@ class labelled_source final : public typed_source {
       as_delivered.skips_deleted_ = false;
       return as_delivered.read_cells(positions, raw);
     }
+    if (is_v1_) std::ranges::for_each(columns, drop_ambiguous_labels);
     return finished_columns(std::move(columns), rows);
   }
 
   std::shared_ptr<const table_file> file_;
   std::string format_;
   bool is_portable_ = format_ == "por";
-  std::string encoding_;
+  std::filesystem::path path_;
+  reader_version reader_;
+  bool is_v1_ = reader_ == reader_version::v1;
+  std::string given_encoding_;
+  std::string encoding_ = is_v1_ ? "" : given_encoding_;
   std::string own_encoding_;
   sas_rows sas_;
   bool skips_deleted_ = true;
@@ -316,7 +356,7 @@ std::shared_ptr<typed_source> open_labelled(std::shared_ptr<const table_file> fi
                                             const std::string& format,
                                             const std::filesystem::path& path,
                                             const std::string& encoding) {
-  return std::make_shared<labelled_source>(std::move(file), format, path, encoding);
+  return std::make_shared<labelled_source>(std::move(file), format, path, encoding, latest_reader);
 }
 
 }  // namespace starling::optimizers

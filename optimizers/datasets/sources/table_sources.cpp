@@ -128,14 +128,17 @@ bool is_query(const std::filesystem::path& path) {
   return in_small_letters(path.extension().string()) == ".sql";
 }
 
-messages::result<converted_table, data_error> text_of_source(const typed_source& source) {
+messages::result<converted_table, data_error> text_of_source(const shared_source& opened,
+                                                             reader_version reader) {
   try {
+    const auto chosen = source_for_reader(opened, reader);
+    const auto& source = *chosen;
     auto table = as_text(source.names, source.read(first_positions(source.names.size())));
     table.format = source.format;
     table.remarks.insert(table.remarks.end(), source.remarks.begin(), source.remarks.end());
     return table;
   } catch (const std::runtime_error& error) {
-    return messages::failure{source_error(source, error)};
+    return messages::failure{source_error(*opened, error)};
   }
 }
 
@@ -173,7 +176,8 @@ messages::result<shared_source, data_error> typed_source_in(std::string_view byt
       [&] { return table_file::of_bytes(bytes); }, path, encoding);
 }
 
-messages::result<std::string, data_error> read_table_bytes(const std::filesystem::path& path) {
+messages::result<std::string, data_error> read_table_bytes(const std::filesystem::path& path,
+                                                           reader_version reader) {
   if (path == "-") return read_piped_table(std::cin);
   std::error_code absent;
   if (is_other(path, absent)) {
@@ -187,7 +191,7 @@ messages::result<std::string, data_error> read_table_bytes(const std::filesystem
     if (!file) return messages::failure{file.error()};
     return file->rest(table_bytes_max);
   }
-  const auto table = source ? text_of_source(**source) : messages::failure{source.error()};
+  const auto table = source ? text_of_source(*source, reader) : messages::failure{source.error()};
   if (!table) {
     auto wrong = table.error();
     wrong.file = path.string();
@@ -198,14 +202,18 @@ messages::result<std::string, data_error> read_table_bytes(const std::filesystem
   return bytes + table->text;
 }
 
+bool are_converted_rows(std::string_view bytes) {
+  return bytes.starts_with(query_rows_mark);
+}
+
 std::optional<messages::result<converted_table, data_error>> convert_by_library(
-    std::string_view bytes, const std::filesystem::path& path, const std::string& encoding) {
-  if (bytes.starts_with(query_rows_mark))
-    return convert_query_rows(bytes.substr(query_rows_mark.size()));
+    std::string_view bytes, const std::filesystem::path& path, const std::string& encoding,
+    reader_version reader) {
+  if (are_converted_rows(bytes)) return convert_query_rows(bytes.substr(query_rows_mark.size()));
   const auto source = typed_source_in(bytes, path, encoding);
   if (!source) return messages::failure{source.error()};
   if (!*source) return std::nullopt;
-  return text_of_source(**source);
+  return text_of_source(*source, reader);
 }
 
 }  // namespace starling::optimizers

@@ -28,11 +28,16 @@ data_error source_error(const typed_source& source, const std::exception& error)
 
 /// The bytes for `open_table`: those of a file, of a pipe, or of standard input (`-`), or the rows
 /// of a query or a folder.
-messages::result<std::string, data_error> read_table_bytes(const std::filesystem::path& path);
+messages::result<std::string, data_error> read_table_bytes(const std::filesystem::path& path,
+                                                           reader_version reader = {});
+
+/// Whether these bytes are the rows of a query or a folder, which a reader has made already.
+bool are_converted_rows(std::string_view bytes);
 
 /// None unless the bytes are Parquet, Stata, SPSS, SAS or such rows.
 std::optional<messages::result<converted_table, data_error>> convert_by_library(
-    std::string_view bytes, const std::filesystem::path& path, const std::string& encoding = {});
+    std::string_view bytes, const std::filesystem::path& path, const std::string& encoding = {},
+    reader_version reader = {});
 
 // These throw std::runtime_error, with the command that installs a missing library.
 std::shared_ptr<typed_source> open_parquet(std::shared_ptr<const table_file> file);

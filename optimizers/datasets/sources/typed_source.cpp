@@ -31,6 +31,11 @@ bool is_fully_labelled(const typed_column& column, const std::string& name,
 
 }  // namespace
 
+shared_source source_for_reader(const shared_source& source, reader_version reader) {
+  const auto other = source->with_reader(or_latest(reader));
+  return other ? other : source;
+}
+
 source_columns stored_source::read(const std::vector<std::size_t>& positions) const {
   source_columns chosen{all.rows};
   for (const auto position : positions) chosen.columns.push_back(all.columns.at(position));

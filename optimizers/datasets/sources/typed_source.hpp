@@ -35,6 +35,11 @@ class typed_source {
 
   /// Reads only the columns at these distinct positions. Throws: std::runtime_error.
   [[nodiscard]] virtual source_columns read(const std::vector<std::size_t>& positions) const = 0;
+  /// The same table by the rules of a specified reader; null where that is this source.
+  /// Throws: std::runtime_error.
+  [[nodiscard]] virtual std::shared_ptr<const typed_source> with_reader(reader_version) const {
+    return nullptr;
+  }
 
   std::string format;  ///< For people: "a Parquet file".
   std::vector<std::string> names;
@@ -46,8 +51,11 @@ class typed_source {
 };
 using shared_source = std::shared_ptr<const typed_source>;
 
+/// `source`, or what its `with_reader` gives.
+shared_source source_for_reader(const shared_source& source, reader_version reader);
+
 /// Columns that have been read already.
-class stored_source final : public typed_source {
+class stored_source : public typed_source {
  public:
   [[nodiscard]] source_columns read(const std::vector<std::size_t>& positions) const override;
 

@@ -137,7 +137,7 @@ result<data_split, data_error> load_csv(const starling::dataset::csv& options, s
   const auto refuse = [&options](const data_error& e) {
     return failure{error_in(options, {0, e.expected, e.found, e.why})};
   };
-  auto bytes = read_table_bytes(options.path);
+  auto bytes = read_table_bytes(options.path, options.reader);
   if (!bytes) return refuse(bytes.error());
   return read_csv(*std::move(bytes), options, seed);
 }

@@ -231,8 +231,12 @@ result<table_text, table_fault> text_of_converted(result<converted_table, data_e
 result<table_text, table_fault> open_table(std::string bytes,
                                            const starling::dataset::csv& options) {
   if (options.variables.empty() && options.derive.empty() && options.where.empty() &&
-      mapping_file_of(options).empty())
-    return open_stored_table(std::move(bytes), options);
+      mapping_file_of(options).empty()) {
+    auto table = open_stored_table(std::move(bytes), options);
+    if (table)
+      std::ranges::move(remarks_on_foreign_mappings(options), std::back_inserter(table->remarks));
+    return table;
+  }
   return modules().prepare_table({std::move(bytes), "", options}, nullptr);
 }
 
@@ -240,7 +244,7 @@ result<table_text, table_fault> open_stored_table(std::string bytes,
                                                   const starling::dataset::csv& options) {
   const conversion_options limits{table_bytes_max, table_columns_max,
                                   options.decimal == ',' ? ',' : '.'};
-  if (auto converted = convert_by_library(bytes, options.path, options.encoding)) {
+  if (auto converted = convert_by_library(bytes, options.path, options.encoding, options.reader)) {
     auto typed = options;
     typed.decimal = '.';
     auto out = text_of_converted(*std::move(converted), "utf-8", typed);
@@ -275,7 +279,8 @@ result<table_dialect, table_fault> dialect_of(const table_text& table,
   if (table.names.empty()) return find_dialect(table.text, options);
   table_dialect out;
   out.decimal = table.options.decimal;
-  out.may_have_total = !table.is_typed;
+  out.may_have_total = !table.is_typed || options.reader == reader_version::v1;
+  out.reader = options.reader;
   for (const auto& name : table.names) out.names.push_back(one_spelling(name));
   return out;
 }
@@ -284,11 +289,12 @@ result<table_dialect, table_fault> find_dialect(std::string_view text,
                                                 const starling::dataset::csv& options) {
   using first_row = starling::dataset::csv::first_row;
   table_dialect out;
+  out.reader = options.reader;
   table_place at;
   const char said = take_separator_line(text, at);
   out.separator = options.separator != '\0' ? options.separator : said;
   if (out.separator == '\0') {
-    const auto found = find_separator(text, at);
+    const auto found = find_separator(text, at, options.reader);
     if (!found) return failure{found.error()};
     out.separator = *found;
   }

@@ -24,6 +24,7 @@ struct table_dialect {
   std::vector<std::string> units{};    ///< By column: what the other rows of the header say.
   std::vector<std::string> remarks{};  ///< On the lines that are not data.
   bool may_have_total = true;
+  reader_version reader{};
 };
 
 /// Finds out what `options` do not say, from the first rows; the decimal sign from as many as it

@@ -97,13 +97,15 @@ table_sample look_at(std::string_view text, char separator, table_place from) {
   return out;
 }
 
-messages::result<char, table_fault> find_separator(std::string_view text, table_place from) {
+messages::result<char, table_fault> find_separator(std::string_view text, table_place from,
+                                                   reader_version reader) {
   std::vector<fit> fits;
   for (const char separator : {',', ';', '\t', '|'}) {
     if (const auto one = try_separator(text, from, separator)) fits.push_back(*one);
   }
+  const bool by_numbers_alone = reader == reader_version::v1;
   // Decimal commas leave more numbers than a sign that has empty cells or words between it.
-  if (fits.size() > 1 && fits[0].separator == ',' && !fits[0].parts_all &&
+  if (!by_numbers_alone && fits.size() > 1 && fits[0].separator == ',' && !fits[0].parts_all &&
       std::ranges::any_of(fits, &fit::parts_all))
     fits.erase(fits.begin());
   const auto better = [](const fit& a, const fit& b) {
@@ -111,8 +113,8 @@ messages::result<char, table_fault> find_separator(std::string_view text, table_
   };
   std::ranges::stable_sort(fits, better);
   if (const auto blanks = try_separator(text, from, ' ');
-      blanks &&
-      (fits.empty() || (blanks->numbers > fits[0].numbers && !is_parted_by_tabs(text, from)))) {
+      blanks && (fits.empty() || (blanks->numbers > fits[0].numbers &&
+                                  (by_numbers_alone || !is_parted_by_tabs(text, from))))) {
     return ' ';
   }
   if (fits.empty()) return ',';

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
+#include "optimizers/core/data/reader_version.hpp"
 #include "optimizers/core/data/table_records.hpp"
 
 namespace starling::optimizers {
@@ -26,6 +27,7 @@ table_sample look_at(std::string_view text, char separator, table_place from);
 /// most numbers in them.
 ///
 /// Errors: two signs fit alike.
-messages::result<char, table_fault> find_separator(std::string_view text, table_place from);
+messages::result<char, table_fault> find_separator(std::string_view text, table_place from,
+                                                   reader_version reader = {});
 
 }  // namespace starling::optimizers

@@ -339,6 +339,7 @@ result<data_split, data_error> make_examples(const table_values& table, const co
   like.target_name = table.columns[roles.label].name;
   like.features = like.feature_names.size();
   like.shape = options.shape;
+  like.reader = options.reader;
   std::vector<float> places;
   if (!options.regression) {
     places = classify(table, roles, labelled, like.class_names);

@@ -164,7 +164,8 @@ class value_reader {
       column.counts = column.counts && *number == std::floor(*number) &&
                       (state.numbers == 1 || *number == state.last + 1);
       state.last = *number;
-    } else if (field.empty() || (!column.words && state.type != use::text && is_missing(field))) {
+    } else if (field.empty() ||
+               (!column.words && state.type != use::text && is_missing_for(how_.reader, field))) {
       state.marked = state.marked || !field.empty();
       return missing;
     } else if (state.others++ == 0) {

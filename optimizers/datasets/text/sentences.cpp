@@ -34,7 +34,8 @@ result<std::vector<text_column>, table_fault> columns_of(std::string bytes,
                                                      .decimal = '.',
                                                      .header = o.header,
                                                      .encoding = o.encoding,
-                                                     .sheet = o.sheet});
+                                                     .sheet = o.sheet,
+                                                     .reader = o.reader});
   if (!decoded) return failure{decoded.error()};
   auto written = decoded->options;
   auto how = dialect_of(*decoded, written);
@@ -148,7 +149,7 @@ result<dataset, data_error> read_sentences(std::string bytes,
 
 result<data_split, data_error> load_sentences(const starling::dataset::sentences& options,
                                               std::uint64_t seed) {
-  auto bytes = read_table_bytes(options.path);
+  auto bytes = read_table_bytes(options.path, options.reader);
   if (!bytes) return failure{bytes.error()};
   const auto all = read_sentences(*std::move(bytes), options);
   if (!all) return failure{all.error()};

@@ -36,7 +36,7 @@ std::optional<std::string> model_column(std::vector<std::string> inputs, const s
 /// The header of the column at `position`; the position itself where the table is not at hand.
 std::string header_at(const starling::dataset::csv& table, const std::string& position) {
   if (std::error_code absent; !is_regular_file(table.path, absent)) return position;
-  auto bytes = read_table_bytes(table.path);
+  auto bytes = read_table_bytes(table.path, table.reader);
   if (!bytes) return position;
   const auto text = open_table(*std::move(bytes), table);
   if (!text) return position;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "messages/text/printable.hpp"
+#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/datasets/dictionary/dictionary.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
 
@@ -211,6 +212,11 @@ void read_table_format(notes_reader& read, starling::dataset::csv& out) {
   } catch (const dictionary_error&) {
     read.complain("table_variables", "a data dictionary");
   }
+  if (const auto is_first = read.choice(reader_key, "1", "2")) {
+    out.reader = *is_first ? reader_version::v1 : reader_version::v2;
+  } else if (!out.where.empty() || !out.derive.empty() || !out.variables.empty()) {
+    out.reader = reader_version::v2;  // these keys came with it
+  }
 }
 
 }  // namespace
@@ -247,6 +253,8 @@ model_metadata notes_on_table_format(const starling::dataset::options& data) {
   }
   note("table_encoding", table.encoding);
   note("table_sheet", table.sheet);
+  if (const auto reader = reader_of(data); reader != reader_version::unspecified)
+    notes[reader_key] = reader_text(reader);
   note("table_where", table.where);
   if (!table.variables.empty()) note("table_variables", to_text(table.variables));
   auto derived = json::array();

@@ -4,11 +4,14 @@
 #include <cmath>
 #include <functional>
 #include <numeric>
+#include <optional>
 #include <stdexcept>
 
+#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/left_out_rows.hpp"
 #include "optimizers/programs/statistics/cohort_options.hpp"
+#include "optimizers/programs/statistics/fitted_reader.hpp"
 #include "optimizers/programs/statistics/model_frame.hpp"
 #include "optimizers/programs/statistics/network_training.hpp"
 #include "optimizers/programs/statistics/stored_factors.hpp"
@@ -255,6 +258,87 @@ row_predictor predictor_of(const program_results& fitted) {
                               "glm, cox, boosted_trees, kmeans, pca, fedavg)");
 }
 
+optimizers::column_values read_model_inputs(const program_results& fitted,
+                                            const row_predictor& model,
+                                            const optimizers::column_table& table,
+                                            const std::string& site) {
+  std::vector<optimizers::column_request> requests;
+  requests.reserve(model.inputs.size());
+  for (const auto& name : model.inputs) {
+    requests.push_back({name, option_values(model.levels, name)});
+  }
+  auto cohort = cohort_texts(fitted.options).parsed;
+  cohort.filter.reset();
+  std::erase_if(cohort.missing_codes, [&](const auto& codes) {
+    return !optimizers::find_column(table.names(), codes.first);
+  });
+  optimizers::cohort_reading reading{site};
+  return optimizers::read_cohort(cohort, table, requests, reading);
+}
+
+/// The first output for each complete row. At a tree's threshold, even a rounding changes it.
+number_row first_outputs(const row_predictor& model, optimizers::column_values inputs) {
+  if (!model.takes_missing) optimizers::drop_incomplete_rows(inputs);
+  number_row outputs(inputs.rows), row(inputs.columns.size());
+  for (std::size_t i = 0; i < inputs.rows; ++i) {
+    for (std::size_t j = 0; j < row.size(); ++j) row[j] = inputs.columns[j][i];
+    outputs[i] = model.apply(row)[0];
+  }
+  return outputs;
+}
+
+/// For results that record no reader. Unspecified where it makes no difference.
+reader_version find_fitted_reader(const program_results& fitted, const row_predictor& model,
+                                  const optimizers::column_table& table, const std::string& site,
+                                  std::vector<std::string>& remarks) {
+  const auto read_by = [&](reader_version reader) -> std::optional<optimizers::column_values> {
+    const auto rows = table.with_reader(reader);
+    if (!rows) return std::nullopt;
+    try {
+      return read_model_inputs(fitted, model, *rows, site);
+    } catch (const std::invalid_argument&) {
+      return std::nullopt;
+    }
+  };
+  const auto v1 = read_by(reader_version::v1);
+  if (!v1) return reader_version::unspecified;  // no release with reader 1 has accepted this table
+  const auto v2 = read_by(reader_version::v2);
+  std::vector<optimizers::reader_difference> differences;
+  for (std::size_t i = 0; v2 && i < model.inputs.size(); ++i) {
+    if (!optimizers::are_same_values(v1->columns[i], v2->columns[i]))
+      differences.push_back({model.inputs[i], v1->columns[i], v2->columns[i], std::nan("")});
+  }
+  if (v2 && differences.empty() &&
+      (fitted.program != "boosted_trees" ||
+       optimizers::are_same_values(first_outputs(model, *v1), first_outputs(model, *v2))))
+    return reader_version::unspecified;
+  const auto centres = training_centres(fitted);
+  for (auto& one : differences) {
+    if (centres.contains(one.column)) one.training_centre = centres.at(one.column);
+  }
+  const auto reader = optimizers::infer_reader(differences);
+  const auto column = differences.empty() ? "" : differences[0].column;
+  if (reader == reader_version::unspecified)
+    throw std::invalid_argument(optimizers::unknown_reader_error("the model", column));
+  remarks.push_back(optimizers::inferred_reader_remark(reader, column));
+  return reader;
+}
+
+optimizers::column_table with_fitted_reader(const program_results& fitted,
+                                            const row_predictor& model,
+                                            const optimizers::column_table& table,
+                                            const std::string& site,
+                                            std::vector<std::string>& remarks) {
+  if (auto text = optimizers::ignored_reader_warning(fitted.reader, table.reader()); !text.empty())
+    remarks.push_back(std::move(text));
+  auto reader = fitted.reader == reader_version::unspecified ? table.reader() : fitted.reader;
+  if (reader == reader_version::unspecified)
+    reader = find_fitted_reader(fitted, model, table, site, remarks);
+  auto rows = table.with_reader(reader);
+  if (!rows) throw std::invalid_argument(optimizers::to_string(rows.error()));
+  return *std::move(rows);
+}
+
 }  // namespace
 
 predicted_rows predict_rows(const program_results& fitted, const optimizers::column_table& table,
@@ -267,24 +351,15 @@ predicted_rows predict_rows(const program_results& fitted, const optimizers::col
   } catch (const std::invalid_argument& error) {
     throw std::invalid_argument(std::string("the model: ") + error.what());
   }
-  std::vector<optimizers::column_request> requests;
-  requests.reserve(model.inputs.size());
-  for (const auto& name : model.inputs) {
-    requests.push_back({name, option_values(model.levels, name)});
-  }
-  auto cohort = cohort_texts(fitted.options).parsed;
-  cohort.filter.reset();
-  std::erase_if(cohort.missing_codes, [&](const auto& codes) {
-    return !optimizers::find_column(table.names(), codes.first);
-  });
   if (!site.empty() && !depends_on_site(fitted))
     throw std::invalid_argument(
         "--site: the model is the same at every site, and has no unit factors");
-  optimizers::cohort_reading reading{site};
   std::vector<std::string> remarks;
-  const auto rows = with_stored_factors(fitted, table, site, remarks).with_every_row();
+  const auto rows = with_fitted_reader(
+      fitted, model, with_stored_factors(fitted, table, site, remarks).with_every_row(), site,
+      remarks);
   compare_with_variables(fitted, rows, remarks);
-  const auto read = optimizers::read_cohort(cohort, rows, requests, reading);
+  const auto read = read_model_inputs(fitted, model, rows, site);
   predicted_rows predicted{{"predictions", model.outputs}, read.remarks};
   predicted.warnings.insert(predicted.warnings.end(), remarks.begin(), remarks.end());
   const auto finite = [](const number_row& row) {
@@ -322,6 +397,20 @@ predicted_rows predict_rows(const program_results& fitted, const optimizers::col
   for (std::size_t i = 0; i < read.rows; ++i)
     predicted.table.rows[i].emplace(predicted.table.rows[i].begin(), ids->at(i));
   return predicted;
+}
+
+optimizers::column_table table_for_evaluation(const program_results& fitted,
+                                              const optimizers::column_table& table,
+                                              const std::string& site,
+                                              std::vector<std::string>& remarks) {
+  const bool has_outcome =
+      fitted.program == "glm" || fitted.program == "cox" || fitted.program == "boosted_trees";
+  if (!has_outcome || !fitted.failure.empty()) return table;  // the evaluation rejects it
+  auto model = predictor_of(fitted);
+  for (const auto& name : option_formula(fitted.options).columns()) {
+    if (std::ranges::count(model.inputs, name) == 0) model.inputs.push_back(name);
+  }
+  return with_fitted_reader(fitted, model, table, site, remarks);
 }
 
 bool depends_on_site(const program_results& fitted) {

@@ -20,6 +20,15 @@ struct predicted_rows {
 predicted_rows predict_rows(const program_results& fitted, const optimizers::column_table& table,
                             const std::string& site = {}, const std::string& id = {});
 
+/// `table` by the reader that the results record, else by its own, else by the one that fits the
+/// model's inputs and outcome.
+///
+/// Throws: std::invalid_argument where the reader matters and is unknown.
+optimizers::column_table table_for_evaluation(const program_results& fitted,
+                                              const optimizers::column_table& table,
+                                              const std::string& site,
+                                              std::vector<std::string>& remarks);
+
 /// Whether a prediction may differ by the name of the site.
 bool depends_on_site(const program_results& fitted);
 

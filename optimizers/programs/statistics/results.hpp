@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "optimizers/core/data/reader_version.hpp"
 #include "optimizers/onnx/format/onnx_file.hpp"
 #include "optimizers/programs/statistics/options.hpp"
 
@@ -36,6 +37,7 @@ struct program_results {
   std::string failure{};  ///< Why there is no answer, such as separation. Then there is no table.
   std::vector<program_results> analyses{};  ///< Of a study.
   std::string analysis{};                   ///< Its name in a study.
+  reader_version reader = latest_reader;    ///< Of the sites' tables; unspecified: it is unknown.
 
   /// Throws: std::invalid_argument if there is none of that name.
   [[nodiscard]] const result_table& table(std::string_view name) const;

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/programs/statistics/results.hpp"
 
 namespace starling::programs {
@@ -65,10 +66,14 @@ program_results results_from_json(const results_json& json) {
                           .options = json.at("options").get<bundled_options>(),
                           .warnings = json.at("warnings").get<std::vector<std::string>>()};
   if (!json.at("failure").is_null()) results.failure = json.at("failure").get<std::string>();
+  const auto reader = optimizers::parse_reader(
+      json.contains(optimizers::reader_key) ? json.at(optimizers::reader_key).dump() : "auto");
+  if (!reader) throw std::invalid_argument(reader.error());
+  results.reader = *reader;
   for (const auto& item : json.items()) {
     const auto& key = item.key();
     if (key == "format" || key == "version" || key == "program" || key == "options" ||
-        key == "warnings" || key == "failure") {
+        key == "warnings" || key == "failure" || key == optimizers::reader_key) {
       continue;
     }
     if (key == "analyses") {
@@ -94,6 +99,8 @@ std::string to_json(const program_results& results) {
                     {"program", results.program},   {"options", results.options},
                     {"warnings", results.warnings}, {"failure", nullptr}};
   if (!results.failure.empty()) json["failure"] = results.failure;
+  if (results.reader != reader_version::unspecified)
+    json[optimizers::reader_key] = static_cast<int>(results.reader);
   for (const auto& [name, cell] : results.facts) json[name] = cell_as_json(cell);
   for (const auto& table : results.tables) json[table.name] = table_as_json(table);
   for (const auto& one : results.analyses)

@@ -3,6 +3,7 @@
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
@@ -18,6 +19,7 @@ void progress::assemble_checkpoint(messages::round_number number) {
   next.notes = plan_->checkpoint_notes;
   note_live_changes(*plan_, next);
   note_rules(*plan_, next);
+  note_reader(*plan_, next);
   modules().checkpoint_notes(*plan_, next.notes);
   if (agreement_) agreement_->save_into(next.notes);
   // The model lets a run go on after its sites or rows have changed. A large one is not worth it.

@@ -80,7 +80,7 @@ class Program:
             policy: The policy of every site, as "standard", a file or its keys:
                 `{"smallest_cell": 3}`.
             table_format: For files whose format is ambiguous, the keys separator, decimal, header,
-                encoding, sheet, columns and mapping of a swarm file's section `data`. A table in
+                encoding, sheet, reader, columns and mapping of a swarm file's `data`. A table in
                 memory takes only the mapping, which is a file, or a file for each site's name.
             slot_tables: Further tables as `{PLACE: {SLOT: TABLE}}`. A place is a site or "centre".
             settings: Settings of components as `{PLACE: {SLOT: {NAME: VALUE}}}`.

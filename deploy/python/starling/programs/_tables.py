@@ -12,7 +12,8 @@ from starling import _native
 from starling._members.settings import to_text
 from starling.client import Array
 
-_FORMAT_KEYS = ("separator", "decimal", "header", "encoding", "sheet", "columns", "mapping")
+_FORMAT_KEYS = ("separator", "decimal", "header", "encoding", "sheet", "columns", "mapping",
+                "reader")
 
 
 def is_path(table: object) -> bool:
@@ -49,7 +50,7 @@ def native_table(name: str, table: Any,
         return name, _columns(name, table), written if table_format else None
     path = os.fsdecode(table)
     if (path.endswith(".parquet") and not _native.program_reads_parquet()
-            and importlib.util.find_spec("pyarrow")):
+            and str(data.get("reader")) != "1" and importlib.util.find_spec("pyarrow")):
         read = importlib.import_module("pyarrow.parquet").read_table(path)
         columns = [one for one in _columns(name, read) if not one[0].startswith("__index_level_")]
         return path, columns, written

@@ -98,7 +98,8 @@ site_dataset read_dataset(const node& map, const std::filesystem::path& file) {
   in.read("version", text(64, false), data.version);
   in.read("catalogue", flag(), data.catalogue);
   in.read("columns", list(text(256, false), 1, 1000), data.columns);
-  for (const std::string name : {"separator", "decimal", "header", "encoding", "sheet", "arrays"}) {
+  for (const std::string name :
+       {"separator", "decimal", "header", "encoding", "sheet", "arrays", "reader"}) {
     if (const auto& given = in.child(name); !given.key.empty())
       data.format["data." + name] = json_of(given);
   }

@@ -1,0 +1,153 @@
+#!/usr/bin/python3
+"""What a release has fitted on a table means the same for that table today.
+
+Usage: table_readers_test.py STARLING [UNITTEST OPTION]…
+"""
+import ctypes.util
+import json
+import pathlib
+import shutil
+import sys
+import unittest
+
+from program_case import NO_CELL_RULE, ProgramCase, main
+
+HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent))
+import hosts  # noqa: E402
+
+READERS = {"0.3.0": 1, "0.4.0": 2}
+
+
+class Samples(ProgramCase):
+    def setUp(self) -> None:
+        super().setUp()
+        shutil.copytree(HERE / "reader_samples", self.folder, dirs_exist_ok=True)
+
+    def stored(self, name: str) -> dict:
+        return json.loads((self.folder / name).read_text())
+
+    def loss(self, *words: str) -> float:
+        return json.loads(self.call("run", *words, "--virtual-time", "--json", "-").stdout)["loss"]
+
+    def recorded_reader(self, run: str) -> int:
+        file = (self.folder / run / "model.safetensors").read_bytes()
+        header = json.loads(file[8:8 + int.from_bytes(file[:8], "little")])
+        return int(header["__metadata__"]["table_reader"])
+
+
+class Texts(Samples):
+    def test_a_convolution_on_a_small_table_resumes_with_and_without_its_shape(self) -> None:
+        expected = self.stored("0.3.0/expected.json")["pixels.checkpoint"]
+        resume = "--resume=0.3.0/pixels.checkpoint"
+        for flags in [resume], [resume, "--set=data.shape=[4, 4]"], ["--set=data.reader=1"]:
+            self.assertAlmostEqual(self.loss("pixels.yaml", *flags), expected, 5)
+        self.call("run", "pixels.yaml", resume, "--set=data.shape=[2, 8]", status=2)
+
+    def test_named_pixels_and_a_chessboard_need_no_shape(self) -> None:
+        board = [file + rank for file in "abcdefgh" for rank in "12345678"]
+        for names, side in ([f"pixel{i}" for i in range(36)], 6), (board, 8):
+            self.write_table("pixels.csv", [
+                {**{name: (i * i + i * j) % 17 for j, name in enumerate(names)}, "y": i % 2}
+                for i in range(40)])
+            self.assertEqual(self.loss("pixels.yaml"),
+                             self.loss("pixels.yaml", f"--set=data.shape=[{side}, {side}]"))
+
+    def test_another_tools_mapping_is_skipped_and_a_mistaken_one_is_rejected(self) -> None:
+        words = "pixels.yaml", "--set=data.shape=[4, 4]"
+        expected = self.loss(*words)
+        for text in "0: alive\n1: dead", "- a\n- b", "datasets: [a]", "a: {{ b", "a: {type: b}":
+            (self.folder / "mapping.yaml").write_text(text)
+            self.assertEqual(self.loss(*words), expected)
+        self.assertIn("mapping.yaml beside the table is not used", self.call("run", *words).stderr)
+        self.call("run", *words, "--set=data.mapping=mapping.yaml", status=2)
+        for text in "variabels: {a: x1}", "x1: {factor: 2}", "variables: {a", "v: {a: {factor: 2}}":
+            (self.folder / "mapping.yaml").write_text(text)
+            self.assertIn("has a mistake", self.call("run", *words, status=2).stderr)
+
+
+@unittest.skipUnless(ctypes.util.find_library("readstat"), "it needs libreadstat1")
+class Typed(Samples):
+    def check(self, release: str, sample: str, model: str, *flags: str) -> str:
+        """`model` predicts what the release has predicted with its sample. Returns the remarks."""
+        done = self.call("predict", model, "visits.sav", *flags)
+        for line, expected in zip(done.stdout.splitlines()[1:6],
+                                  self.stored(f"{release}/expected.json")[sample], strict=True):
+            self.assertAlmostEqual(float(line.split(",")[-1]), expected, delta=1e-5)  # float32
+        return done.stderr
+
+    def test_what_a_model_has_stored_shows_its_reader(self) -> None:
+        for release, reader in READERS.items():
+            for name in "model.safetensors", "stay.json", "smokes.json":
+                for flags in [], ["--id=age"]:
+                    self.assertIn(f"read with data.reader {reader}",
+                                  self.check(release, name, f"{release}/{name}", *flags))
+            self.call("export", f"{release}/model.safetensors", "-o", f"{reader}.onnx")
+            self.check(release, "model.safetensors", f"{reader}.onnx")
+
+    def test_a_model_that_does_not_show_its_reader_needs_the_flag(self) -> None:
+        for release, reader in READERS.items():
+            for command in "predict", "evaluate":
+                said = self.call(command, f"{release}/cox.json", "visits.sav", status=2).stderr
+                self.assertRegex(said, "(?s)column 'smokes'.*--set data.reader=1")
+            self.check(release, "cox.json", f"{release}/cox.json", f"--set=data.reader={reader}")
+
+    def test_new_files_record_their_reader_which_wins_over_the_flag(self) -> None:
+        for release, reader in READERS.items():
+            own, other = f"--set=data.reader={reader}", f"--set=data.reader={3 - reader}"
+            self.loss("swarm.yaml", own, "--set=rounds.max=2", f"--report=run{reader}")
+            self.call("export", f"run{reader}", "-o", f"{reader}.onnx")
+            self.call("program", "run", "cox", "--formula", "Surv(age, y) ~ smokes", own,
+                      "--data", "visits.sav", *NO_CELL_RULE, "--json", "cox.json")
+            for sample, model in (("model.safetensors", f"run{reader}"), ("cox.json", "cox.json"),
+                                  ("model.safetensors", f"{reader}.onnx")):
+                self.assertNotIn("data.reader", self.check(release, sample, model))
+                self.assertIn("is ignored", self.check(release, sample, model, other))
+
+    def test_a_run_keeps_the_reader_of_its_checkpoint_or_starting_model(self) -> None:
+        for release, reader in READERS.items():
+            self.loss("swarm.yaml", f"--resume={release}/run.checkpoint", "--set=rounds.max=3",
+                      "--set=checkpoint.every=1", f"--set=checkpoint.path=next{reader}")
+            loss = self.loss("swarm.yaml", f"--resume=next{reader}", f"--report=a{reader}")
+            expected = self.stored(f"{release}/expected.json")["run.checkpoint"]
+            self.assertAlmostEqual(loss, expected, 5)
+            self.loss("swarm.yaml", f"--start-from={release}", f"--report=b{reader}")
+            self.loss("swarm.yaml", f"--start-from=a{reader}", f"--report=c{reader}")
+            for run in "abc":
+                self.assertEqual(self.recorded_reader(f"{run}{reader}"), reader)
+
+    def test_a_validation_reads_as_its_model_did(self) -> None:
+        def auc(*words: str) -> float:
+            return json.loads(self.call(*words).stdout)["auc"]
+
+        expected = auc("evaluate", "0.4.0/smokes.json", "visits.sav", "--json")
+        self.assertGreater(expected, 0.6)
+        self.assertAlmostEqual(auc("evaluate", "0.3.0/smokes.json", "visits.sav", "--json"),
+                               expected)
+        validate = "program", "run", "validate", "--data=visits.sav", *NO_CELL_RULE, "--json", "-"
+        old = "--model=0.3.0/smokes.json"
+        self.assertIn("--set data.reader=1", self.call(*validate, old, status=2).stderr)
+        self.assertAlmostEqual(auc(*validate, old, "--set=data.reader=1"), expected)
+        for reader in 1, 3:
+            (self.folder / f"{reader}.json").write_text(
+                json.dumps({**self.stored("0.3.0/smokes.json"), "table_reader": reader}))
+        self.assertAlmostEqual(auc(*validate, "--model=1.json"), expected)
+        self.assertIn("a later release", self.call(*validate, "--model=3.json", status=2).stderr)
+
+    def test_a_host_stops_if_another_would_read_its_table_differently(self) -> None:
+        addresses = [f"127.0.0.1:{port}" for port in hosts.free_ports(2)]
+        fleet = hosts.Fleet(self.starling, self.folder, addresses, nodes_each=1)
+        self.addCleanup(fleet.close)
+        fleet.write("swarm: {nodes: 2}\nrounds: {max: 2}\nmodel: {kind: softmax}\n"
+                    "data: {kind: csv, path: '{host}.sav', label: y}\nhosts:\n")
+        for name in fleet.names:
+            shutil.copy(self.folder / "visits.sav", self.folder / f"{name}.sav")
+        fleet.flags["a"] = ["--set=data.reader=1"]
+        fleet.start()
+        self.assertEqual(fleet.wait("b"), {"b": 2})
+        self.assertIn("host a has table reader 1, and the readers differ in column 'stay'",
+                      fleet.log("b"))
+
+
+if __name__ == "__main__":
+    main()
