@@ -56,12 +56,13 @@ struct own_data {
 result<own_data, optimizers::data_error> read_table(const host_options& here, dataset::csv options,
                                                     const std::filesystem::path& own,
                                                     const swarm_options& o,
-                                                    std::size_t smallest_cell) {
-  options.smallest_cell = smallest_cell;
+                                                    const host_settings& settings) {
+  options.smallest_cell = settings.smallest_cell;
   options.path = own.empty() ? data_of(here, options.path) : own;
   options.columns.insert(options.columns.end(), here.columns.begin(), here.columns.end());
   const auto seed = optimizers::split_seed(o.seed, options.path, o.split_by_file_name);
-  auto table = optimizers::read_own_table(here.name, options, seed);
+  auto table = optimizers::read_own_table(here.name, options, seed,
+                                          {settings.shared_inputs, settings.shared_classes});
   if (!table) return failure{table.error()};
   auto told = table->told;
   const auto held = std::make_shared<optimizers::own_table>(*std::move(table));
@@ -75,12 +76,12 @@ result<own_data, optimizers::data_error> read_table(const host_options& here, da
 result<own_data, optimizers::data_error> read_examples(const host_options& here,
                                                        const std::filesystem::path& own,
                                                        const swarm_options& o,
-                                                       std::size_t smallest_cell) {
+                                                       const host_settings& settings) {
   const auto path = own.empty() ? data_of(here, *optimizers::path_of(o.data)) : own;
   const auto seed = optimizers::split_seed(o.seed, path, o.split_by_file_name);
-  auto read =
-      optimizers::read_own_examples(here.name, optimizers::at_path(data_options_of(o), path), seed,
-                                    o.split_by_file_name, smallest_cell);
+  auto read = optimizers::read_own_examples(
+      here.name, optimizers::at_path(data_options_of(o), path), seed, o.split_by_file_name,
+      settings.smallest_cell, {settings.shared_inputs, settings.shared_classes});
   if (!read) return failure{read.error()};
   auto told = read->told;
   const auto held = std::make_shared<optimizers::own_examples>(*std::move(read));
@@ -273,8 +274,8 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
   const auto* table = std::get_if<dataset::csv>(&o.data);
   const bool has_data = !lacks_table(here, own, o);
   auto mine_alone = !has_data          ? no_table()
-                    : table == nullptr ? read_examples(here, own, o, settings.smallest_cell)
-                                       : read_table(here, *table, own, o, settings.smallest_cell);
+                    : table == nullptr ? read_examples(here, own, o, settings)
+                                       : read_table(here, *table, own, o, settings);
   if (!mine_alone)
     return failure{no_host_data{to_string(mine_alone.error()), false, mine_alone.error().why}};
 

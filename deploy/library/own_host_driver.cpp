@@ -253,6 +253,8 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   settings->listen = actors::listening_text(mine->address, flags.listen);
   settings->attest = flags.attest;
   settings->smallest_cell = flags.smallest_cell;
+  settings->shared_inputs = flags.shared_inputs;
+  settings->shared_classes = flags.shared_classes;
   settings->said = flags.said;
   for (std::size_t i = 0; i < hosts.list.size(); ++i) {
     if (std::ranges::count(flags.absent, hosts.list[i].name) > 0) settings->absent.push_back(i);

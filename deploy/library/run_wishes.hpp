@@ -78,6 +78,9 @@ struct host_flags {
   std::function<void(std::string_view host, std::string_view keys)> on_mismatch{};
   /// It names no category or class of fewer training rows to the other hosts, nor of fewer than 3.
   std::size_t smallest_cell = 0;
+  /// The run sets these to its model's names if it resumes what began without `smallest_cell`.
+  std::vector<std::string> shared_inputs{};
+  std::vector<std::string> shared_classes{};
 };
 
 /// What is asked of a run beside its figures.

@@ -82,11 +82,15 @@ void note_rules(const plan& run, checkpoint& into) {
     into.notes[stated_radius_note] = "yes";
 }
 
+bool has_revised_rules(const checkpoint& from) {
+  return from.note(rules_note).starts_with('1');
+}
+
 std::string restore_radius(aggregation_options& how, const checkpoint* from) {
   using rule::centered_clipping;
   auto* clipping = std::get_if<centered_clipping>(&how.rule);
   if (from == nullptr || clipping == nullptr || !clipping->has_default_values()) return {};
-  const bool revised = from->note(rules_note).starts_with('1');
+  const bool revised = has_revised_rules(*from);
   const bool stated = from->notes.contains(stated_radius_note);
   if (!revised || stated == clipping->states_radius()) return {};
   clipping->radius =

@@ -9,6 +9,9 @@ namespace starling::actors {
 /// Records `plan::revised_rules`, and the rules that a program has set during the run.
 void note_rules(const plan& run, checkpoint& into);
 
+/// Whether release 0.4.0 or a later one began the run.
+[[nodiscard]] bool has_revised_rules(const checkpoint& from);
+
 /// Makes centered clipping derive its radius, or not, as it did before the checkpoint. Returns a
 /// warning if that changes `how`. `from` may be null.
 [[nodiscard]] std::string restore_radius(aggregation_options& how, const checkpoint* from);

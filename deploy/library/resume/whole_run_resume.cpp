@@ -72,6 +72,10 @@ data_names whole_run::resume(actors::plug_ins& own) {
                         {changed ? run_cause::other_checkpoint : run_cause::unspecified});
   tell(run_news::kind::warning, actors::restore_radius(options_.aggregation, &*read),
        {run_cause::ignored_setting, "aggregation.radius"});
+  if (wishes_.host && !actors::has_revised_rules(*read)) {
+    wishes_.host->shared_inputs = recorded.inputs;
+    wishes_.host->shared_classes = recorded.classes;
+  }
   own.resumed = std::make_shared<const actors::checkpoint>(*std::move(read));
   adopt_reader(actors::saved_reader(*own.resumed, options_.program.enabled() || own.program));
   return recorded;

@@ -8,8 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "optimizers/datasets/table/column_roles.hpp"
-
 namespace starling::optimizers {
 namespace {
 
@@ -41,8 +39,9 @@ struct running_moments {
 
 }  // namespace
 
-member_schema schema_to_tell(const data_split& own, std::string name, std::size_t smallest_cell) {
-  const auto rows_min = std::max(told_rows_min, smallest_cell);
+member_schema schema_to_tell(const data_split& own, std::string name, std::size_t smallest_cell,
+                             const shared_names& shared) {
+  const naming_rule naming(smallest_cell, shared);
   const auto& data = *own.train;
   member_schema out{std::move(name), {}};
   auto& schema = out.schema;
@@ -61,7 +60,9 @@ member_schema schema_to_tell(const data_split& own, std::string name, std::size_
   const auto& s = own.scaling;
   for (std::size_t k = 0; k < data.features; ++k) {
     const auto what = parse_input_name(data.feature_names[k]).what;
-    if (what == input_name::kind::word && inputs[k].ones < rows_min) continue;
+    if (what == input_name::kind::word &&
+        !naming.allows_category(data.feature_names[k], inputs[k].ones))
+      continue;
     schema.inputs.push_back(data.feature_names[k]);
     schema.scaling.offset.push_back(s.offset.empty() ? 0 : s.offset[k]);
     schema.scaling.factor.push_back(s.factor.empty() ? 1 : s.factor[k]);
@@ -73,7 +74,7 @@ member_schema schema_to_tell(const data_split& own, std::string name, std::size_
   }
   target.report(own.target.offset, own.target.factor, summary);
   for (std::size_t c = 0; c < data.classes; ++c) {
-    if (of_class[c] < rows_min) continue;
+    if (!naming.allows_class(data.class_names[c], of_class[c])) continue;
     schema.classes.push_back(data.class_names[c]);
     summary.class_counts.push_back(of_class[c]);
   }

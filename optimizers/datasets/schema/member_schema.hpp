@@ -5,6 +5,7 @@
 
 #include "optimizers/core/data/dataset.hpp"
 #include "optimizers/core/data/table_schema.hpp"
+#include "optimizers/datasets/schema/naming_rule.hpp"
 
 namespace starling::optimizers {
 
@@ -15,8 +16,8 @@ struct member_schema {
 };
 
 /// What a member may tell of data that it has read by itself.
-member_schema schema_to_tell(const data_split& own, std::string name,
-                             std::size_t smallest_cell = 0);
+member_schema schema_to_tell(const data_split& own, std::string name, std::size_t smallest_cell = 0,
+                             const shared_names& shared = {});
 
 /// The name of an input, taken apart: "age", "sex=f" or "age missing".
 struct input_name {

@@ -60,7 +60,7 @@ std::size_t append(const dataset& from, const std::vector<std::string>& classes,
 
 messages::result<own_examples, data_error> read_own_examples(
     std::string name, const starling::dataset::options& options, std::uint64_t seed, bool verbatim,
-    std::size_t smallest_cell) {
+    std::size_t smallest_cell, const shared_names& shared) {
   const auto* path = path_of(options);
   const auto* pictures = std::get_if<starling::dataset::pictures>(&options);
   const bool site_pictures =
@@ -94,9 +94,10 @@ messages::result<own_examples, data_error> read_own_examples(
     return out;
   }
   site_summary summary;
+  const naming_rule naming(smallest_cell, shared);
   for (std::size_t c = 0; c < train.classes; ++c) {
     const auto count = std::ranges::count(train.targets, static_cast<float>(c));
-    if (bytes || static_cast<std::size_t>(count) >= std::max(told_rows_min, smallest_cell)) {
+    if (bytes || naming.allows_class(class_name(train, c), static_cast<std::size_t>(count))) {
       out.told.schema.classes.push_back(class_name(train, c));
       summary.class_counts.push_back(static_cast<std::uint64_t>(count));
     }

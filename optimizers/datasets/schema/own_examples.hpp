@@ -23,7 +23,7 @@ struct own_examples {
 /// Errors: as of `load`; the scale follows from the numbers themselves, which others do not see.
 messages::result<own_examples, data_error> read_own_examples(
     std::string name, const starling::dataset::options& options, std::uint64_t seed,
-    bool verbatim = false, std::size_t smallest_cell = 0);
+    bool verbatim = false, std::size_t smallest_cell = 0, const shared_names& shared = {});
 
 /// The examples of these members, one after the other, with the classes that all have agreed on:
 /// those of others are left out. `members` of the result says whose they are.

@@ -70,7 +70,7 @@ void append(const dataset& from, const std::vector<std::uint32_t>& rows, dataset
 
 result<own_table, data_error> read_own_table(std::string name,
                                              const starling::dataset::csv& options,
-                                             std::uint64_t seed) {
+                                             std::uint64_t seed, const shared_names& shared) {
   own_table out;
   out.options = options;
   out.seed = seed;
@@ -81,7 +81,7 @@ result<own_table, data_error> read_own_table(std::string name,
   auto own = read_site_table(*bytes, options, out.seed);
   if (!own) return failure{own.error()};
   out.bytes = *std::move(bytes);
-  out.told = schema_to_tell(own->examples, std::move(name), options.smallest_cell);
+  out.told = schema_to_tell(own->examples, std::move(name), options.smallest_cell, shared);
   out.remarks = std::move(own->examples.remarks);
   out.causes = std::move(own->examples.causes);
   std::erase_if(out.causes,
@@ -97,8 +97,11 @@ result<own_table, data_error> read_own_table(std::string name,
     summary = {.class_counts = std::move(summary.class_counts)};
   }
   // A constant's word is a category too, and all rows have it.
-  if (own->examples.train->size() >= options.smallest_cell)
-    summary.constants = std::move(own->constants);
+  summary.constants = std::move(own->constants);
+  if (own->examples.train->size() < options.smallest_cell) {
+    const naming_rule naming(options.smallest_cell, shared);
+    std::erase_if(summary.constants, [&](const auto& one) { return !naming.is_shared(one); });
+  }
   std::erase_if(summary.constants, [](const auto& one) { return !can_be_told(one); });
   summary.reader = or_latest(options.reader);
   summary.label_is_guessed = own->label_is_guessed;

@@ -27,7 +27,8 @@ struct own_table {
 /// Errors: as of `load_csv`.
 messages::result<own_table, data_error> read_own_table(std::string name,
                                                        const starling::dataset::csv& options,
-                                                       std::uint64_t seed);
+                                                       std::uint64_t seed,
+                                                       const shared_names& shared = {});
 
 /// Examples of these members, one after the other, as all of them have agreed. `members` of the
 /// result says whose they are; each holds out `test_fraction` of its own rows.

@@ -7,7 +7,7 @@ import pathlib
 import unittest
 
 import consortium
-from consortium import FORMULA, ROOT, THREE
+from consortium import FORMULA, ROOT, THREE, until
 
 DATA = ROOT / "examples/hospitals/data"
 SHARED = pathlib.Path(os.environ.get("STARLING_TEST_DATA", ROOT / "../shared/data")).parent
@@ -80,11 +80,38 @@ class Release(consortium.Consortium):
         self.assertIn("permitted subtree violation", self.run_program(
             "openssl", "verify", "-CAfile", "hub/ca.pem", "mail.pem", status=2))
 
-    def with_released(self, *old):
-        """The members in `old` run release 0.3.0."""
-        released, current = self.folder / "released", self.starling
+    def unpack_released(self):
+        released = self.folder / "released"
         released.write_bytes(lzma.decompress(RELEASED.read_bytes()))
         released.chmod(0o700)
+        return released
+
+    @unittest.skipUnless(RELEASED.exists(), "the released program is not beside the test data")
+    def test_upgraded_sites_resume_a_run_with_its_rare_category(self):
+        sites = {"north": "Fabry", "south": "fabry"}
+        self.programs = dict.fromkeys(sites, self.unpack_released())
+        self.found(list(sites))
+        for name, rare in sites.items():
+            kinds = ["kind"] + [rare] * 8 + ["asthma", "gout"] * 200
+            self.give_table(name, lambda lines: map(",".join, zip(kinds, lines)), smallest_cell=10)
+        run = self.submit("--set=rounds.max=600", "--set=strategy.local_steps=300")
+        self.reaches(run, 2)
+        self.lab("stop", run)
+        self.ends(run, "stopped")
+        self.programs = {}
+        for name in sites:
+            until(lambda: list(self.folder.glob(f"{name}/runs/{run}*/checkpoint")))
+            self.kill(name)
+            self.serve(name)
+        self.lab("resume", run)
+        for one, is_named in (run, True), (self.submit(), False):
+            self.verified(one)
+            model = (self.folder / one / "model.safetensors").read_bytes()
+            self.assertEqual(b"fabry" in model.lower(), is_named)
+
+    def with_released(self, *old):
+        """The members in `old` run release 0.3.0."""
+        released, current = self.unpack_released(), self.starling
         self.programs = dict.fromkeys(old, released)
         self.found()
         run = self.submit("--set=rounds.max=300", "--set=strategy.local_steps=300")

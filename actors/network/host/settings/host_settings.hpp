@@ -7,6 +7,8 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "actors/core/identity/setting_lines.hpp"
@@ -30,6 +32,20 @@ class audit_log;
 /// way to it was found, or where its swarm file differs.
 struct news_callback : std::function<void(std::string_view, std::string_view, run_cause)> {
   using function::function;
+  using without_cause = std::function<void(std::string_view, std::string_view)>;
+
+  /// From a callback that takes no cause. An empty one stays empty.
+  template <class Callback>
+  requires(!std::is_invocable_v<Callback&, std::string_view, std::string_view, run_cause> &&
+           std::is_invocable_v<Callback&, std::string_view, std::string_view>)
+      news_callback(Callback callback) {
+    if (without_cause inner = std::move(callback)) {
+      function::operator=([inner = std::move(inner)](std::string_view host, std::string_view news,
+                                                     run_cause) { inner(host, news); });
+    }
+  }
+  news_callback() = default;
+
   void operator()(std::string_view host, std::string_view news,
                   run_cause cause = run_cause::unspecified) const {
     function::operator()(host, news, cause);
@@ -78,6 +94,9 @@ struct host_settings {
   /// What another host must have alike to be admitted; none: nothing is compared.
   std::optional<setting_map> binding{};
   news_callback on_mismatch{};  ///< With a host that is rejected for its settings, and which.
+  /// Names that the hosts have already exchanged, to which `smallest_cell` does not apply.
+  std::vector<std::string> shared_inputs{};
+  std::vector<std::string> shared_classes{};
 
   [[nodiscard]] bool tls() const { return !certificate.empty(); }
 };

@@ -46,3 +46,19 @@ TEST_CASE("the name of an input is taken apart and put together again") {
   CHECK(are_zeros_and_ones(0.2, 0.4));
   CHECK_FALSE(are_zeros_and_ones(0.2, 0.1));
 }
+
+TEST_CASE("a site names a rare category or class only if the shared model has it") {
+  std::string text = "Kind,state\n";
+  for (int i = 0; i < 12; ++i) text += "gout,well\n";
+  for (int i = 0; i < 8; ++i) text += "FABRY,Ill\npompe,dead\n";
+  const auto own = read_csv(text + "wilson,lost\nwilson,lost\n", {.test_fraction = 0}, 1).value();
+  using names = std::vector<std::string>;
+  const names inputs{"kind=fabry", "kind=wilson", "other=pompe"};
+  const names classes{"ill", "lost"};
+  const auto fresh = schema_to_tell(own, "a", 10).schema;
+  const auto resumed = schema_to_tell(own, "a", 10, {inputs, classes}).schema;
+  CHECK(fresh.inputs == names{"Kind=gout"});
+  CHECK(fresh.classes == names{"well"});
+  CHECK(resumed.inputs == names{"Kind=FABRY", "Kind=gout"});
+  CHECK(resumed.classes == names{"Ill", "well"});
+}
