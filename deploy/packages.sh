@@ -30,7 +30,7 @@ packages_firmware_riscv=(gcc-riscv64-unknown-elf picolibc-riscv64-unknown-elf qe
 # What the default test suite needs besides; tests/groups.sh has the packages of each group.
 packages_test=(
   doctest-dev doxygen python3 prometheus openssl nodejs spin bubblewrap
-  libonnx-testdata python3-onnx python3-pil python3-cryptography python3-yaml
+  libonnx-testdata python3-onnx python3-pil python3-cryptography python3-yaml libreadstat1
 )
 packages_package=(dpkg-dev file patchelf python3)
 packages_lint=(git python3 shellcheck flake8)  # and ESLint from npm, mypy from PyPI

@@ -42,6 +42,9 @@ bool is_known(messages::refusal x) {
 bool is_known(stop_reason x) {
   return x <= stop_reason::no_agreement;
 }
+bool is_known(reader_version x) {
+  return x <= latest_reader;
+}
 bool is_known(host_state x) {
   return x <= host_state::free_seat;
 }

@@ -75,7 +75,7 @@ STARLING_FIELDS(agreed_record, run_id, model_hash, rounds, best_round, stopped_b
 STARLING_FIELDS(site_record, host, peer, rounds, state, model_hash)
 
 STARLING_FIELDS(program_outcome, hash, file, sites, sites_here, has_centre, masked, noise, outputs,
-                results_text, results_json, factors)
+                results_text, results_json, factors, reader)
 STARLING_FIELDS(program_site_outcome, name, numbers_sent, outputs)
 STARLING_FIELDS(optimizers::onnx_tensor, shape, numbers, wholes, whole, doubles, exact)
 
