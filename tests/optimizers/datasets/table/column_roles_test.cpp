@@ -20,7 +20,7 @@ std::string leaves() {
   return text;
 }
 
-auto roles(const std::string& text, const dataset::csv& options = {}) {
+auto roles(const std::string& text, const starling::dataset::csv& options = {}) {
   const auto how = find_dialect(text, options);
   REQUIRE(how);
   const auto choice = choose_columns(how->names, options);
@@ -44,7 +44,7 @@ TEST_CASE("column roles: what names or counts the rows is left out, and said onc
 }
 
 TEST_CASE("column roles: what the user names stays, whatever it holds") {
-  using use = dataset::column::use;
+  using use = starling::dataset::column::use;
   const auto found = roles(leaves(), {.columns = {{"row", use::number}, {"name", use::text}}});
   CHECK(found->inputs == places{0, 2, 3, 4});
 }

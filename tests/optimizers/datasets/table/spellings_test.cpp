@@ -8,7 +8,7 @@ using words = std::vector<std::string>;
 
 namespace {
 
-table_values values(const std::string& text, const dataset::csv& options = {}) {
+table_values values(const std::string& text, const starling::dataset::csv& options = {}) {
   const auto how = find_dialect(text, options);
   REQUIRE(how);
   return *read_values(text, *how, *choose_columns(how->names, options));
@@ -28,7 +28,7 @@ TEST_CASE("spellings: letter case and a point at the end make no other word") {
 }
 
 TEST_CASE("spellings: a column that the user chose stays as it is written") {
-  auto table = values(leaves, {.columns = {{"kind", dataset::column::use::text}}});
+  auto table = values(leaves, {.columns = {{"kind", starling::dataset::column::use::text}}});
   CHECK(merge_spellings(table).empty());
   CHECK(table.columns[1].book.words() == words{"ASH", "ash", "oak", "ash."});
 }

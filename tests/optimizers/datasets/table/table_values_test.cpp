@@ -11,7 +11,7 @@ using use = starling::dataset::column::use;
 namespace {
 
 messages::result<table_values, table_fault> values(const std::string& text,
-                                                   const dataset::csv& options = {}) {
+                                                   const starling::dataset::csv& options = {}) {
   const auto how = find_dialect(text, options);
   REQUIRE(how);
   return read_values(text, *how, *choose_columns(how->names, options));

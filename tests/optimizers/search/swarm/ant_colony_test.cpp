@@ -15,7 +15,7 @@ using namespace starling::optimizers;
 using messages::contribution;
 using messages::node_id;
 using messages::tensor;
-using options = strategy::ant_colony;
+using options = starling::strategy::ant_colony;
 using variant = enum options::variant;
 using search = enum options::local_search;
 

@@ -8,7 +8,7 @@
 
 using namespace starling;
 using namespace starling::optimizers;
-using kind = enum strategy::ant_colony::local_search;
+using kind = enum starling::strategy::ant_colony::local_search;
 
 namespace {
 

@@ -9,7 +9,7 @@
 using namespace starling;
 using namespace starling::optimizers;
 using doctest::Approx;
-using options = strategy::ant_colony;
+using options = starling::strategy::ant_colony;
 
 namespace {
 

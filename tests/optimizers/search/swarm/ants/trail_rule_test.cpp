@@ -9,7 +9,7 @@
 
 using namespace starling;
 using namespace starling::optimizers;
-using options = strategy::ant_colony;
+using options = starling::strategy::ant_colony;
 
 TEST_CASE("trail rule: the variant chooses it") {
   const auto what = tests::rectangle();
