@@ -208,7 +208,8 @@ class Files(Cli):
     def test_a_wrong_key_or_value_is_named_with_its_place_and_what_is_accepted(self):
         for old, new, says in (
                 ("nodes: 4", "ndoes: 4", ("changed.yaml:1:22: swarm.ndoes: unknown key; did you "
-                                          "mean swarm.nodes?", "(accepted: name, nodes, seed)")),
+                                          "mean swarm.nodes?",
+                                          "(accepted: name, nodes, seed, edition)")),
                 ("30s", "5kg", ("changed.yaml:3:28: rounds.deadline", "us, ms, s, min, h")),
                 ("nodes: 4", "nodes: -4", "changed.yaml:1:29: swarm.nodes: -4 is out of range"),
                 ("mean", "frob", ("changed.yaml:7:21: aggregation.rule", "trimmed_mean")),

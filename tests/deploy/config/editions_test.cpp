@@ -17,7 +17,7 @@ const std::string masked = "topology.kind: star\nsecure_aggregation.enabled: tru
 swarm_options on_hosts(std::string text, int hosts = 10) {
   text += "\nhosts.list:\n";
   for (int i = 0; i < hosts; ++i)
-    text += "- {name: h" + std::to_string(i) + ", address: \"127.0.0.1:1\"}\n";
+    text += "- {name: h" + std::to_string(i) + ", nodes: 1, address: \"127.0.0.1:1\"}\n";
   auto file = deploy::read_swarm_text(text, "swarm.yaml", "/");
   REQUIRE_MESSAGE(file, deploy::to_string(file.error()));
   return file->options;
@@ -125,17 +125,17 @@ TEST_CASE("editions: a value is withdrawn when the program changes the run") {
 TEST_CASE("editions: a plan holds the values, and a site accepts no number") {
   namespace fed = deploy::federation;
   fed::run_plan plan;
-  plan.id = "run";
   plan.kind = "client";
   plan.sites = {"north", "south", "west"};
   for (const auto& site : plan.sites) plan.peers[site] = std::string(64, 'a');
   fed::add_setting(plan, {"swarm.edition", "2", ""});
-  CHECK_THROWS_AS(fed::options_of(plan), std::invalid_argument);
+  CHECK_THROWS_WITH(fed::options_of(plan), doctest::Contains("a plan cannot set this key"));
   auto secure = plan;
   fed::resolve_edition(plan);
   CHECK(plan.settings.empty());
   fed::add_setting(secure, {"secure_aggregation.enabled", "true", ""});
   fed::resolve_edition(secure);
   CHECK(secure.settings.size() == 2);
+  secure.id = "run";
   CHECK(fed::options_of(secure).secure_aggregation.wide_statistics == true);
 }

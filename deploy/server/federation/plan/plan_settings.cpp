@@ -147,9 +147,10 @@ json swarm_settings(const run_plan& plan, const names& sites) {
 
 void resolve_edition(run_plan& plan) {
   if (!plan.settings.contains(edition_path)) return;
-  const auto options =
-      options_in(plan.trains_in_swarm() ? swarm_settings(plan, plan.sites)
-                                        : json{{edition_path, plan.settings.at(edition_path)}});
+  auto settings = plan.trains_in_swarm() ? swarm_settings(plan, plan.sites)
+                                         : json{{edition_path, plan.settings.at(edition_path)}};
+  settings.erase("swarm.name");  // a plan has no id until it is signed
+  const auto options = options_in(settings);
   plan.settings.erase(edition_path);
   for (const auto& one : options.edition.applied) {
     if (find_key(one.key)->is_set_by(set_by::plan))
