@@ -1,20 +1,22 @@
-# The faster tools of the quick build: mold links, and quick_compile.sh gives the units at -Og to
+# The faster tools of the quick build: lld links, and quick_compile.sh gives the units at -Og to
 # clang. Without them, or with a compiler or flags of the user's choice, one compiler does it all.
 # Included once all targets exist.
-option(STARLING_QUICK_TOOLS "In the quick build, use clang 19 and mold where they are installed" ON)
+option(STARLING_QUICK_TOOLS "In the quick build, use clang 19 and lld where they are installed" ON)
 if(NOT (STARLING_QUICK AND STARLING_QUICK_TOOLS AND STARLING_SHELLS AND PROJECT_IS_TOP_LEVEL)
     OR NOT "${CMAKE_CXX_COMPILER_ID} ${CMAKE_GENERATOR} ${CMAKE_BUILD_TYPE} ${CMAKE_CXX_FLAGS}"
       STREQUAL "GNU Ninja Release "
     OR STARLING_SANITIZE OR CMAKE_CROSSCOMPILING OR DEFINED CACHE{CMAKE_CXX_COMPILER_LAUNCHER})
   return()
 endif()
-foreach(tool IN ITEMS clang++-19 opt-19 llc-19 mold)
+foreach(tool IN ITEMS clang++-19 opt-19 llc-19 ld.lld-19)
   find_program(path_of_${tool} ${tool} NO_CACHE)
   if(NOT path_of_${tool})
     message(NOTICE "The quick build takes about twice as long, because ${tool} is not installed")
     return()
   endif()
 endforeach()
+file(REAL_PATH ${path_of_ld.lld-19} llvm_folder)
+cmake_path(GET llvm_folder PARENT_PATH llvm_folder)
 
 set(quick_script ${CMAKE_CURRENT_LIST_DIR}/quick_compile.sh)
 set(quick_launcher ${quick_script})
@@ -70,8 +72,8 @@ function(starling_use_quick_tools folder)
       set(header standard)
     endif()
     target_compile_options(${target} PRIVATE ${quick_options} -DSTARLING_PRECOMPILED=${header})
-    if(type STREQUAL EXECUTABLE)  # mold would take wabt from the archives into the Python module
-      target_link_options(${target} PRIVATE -fuse-ld=mold LINKER:--no-fork)
+    if(type STREQUAL EXECUTABLE)
+      target_link_options(${target} PRIVATE -B${llvm_folder} -fuse-ld=lld)
     endif()
     set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${quick_launcher})
     add_dependencies(${target} precompiled_${header})

@@ -16,7 +16,7 @@ packages_libraries=(
 packages_optional=(
   libprotozero-dev libpng-dev libturbojpeg0-dev libminiupnpc-dev libnatpmp-dev libsqlite3-dev wabt
 )
-packages_quick=(clang-19 llvm-19 mold)  # they halve the time of the quick build
+packages_quick=(clang-19 llvm-19 lld-19)  # they halve the time of the quick build
 packages_build=(
   "${packages_compiler[@]}" cmake ninja-build ccache "${packages_libraries[@]}"
   "${packages_optional[@]}" cyclonedds-dev cyclonedds-tools

@@ -15,7 +15,7 @@ TEST_CASE("operators are computed one after the other") {
   const auto said = asks.run({{"x", {{1, 2}, {3, 4}, {}, false}}});
   REQUIRE(said.size() == 1);
   CHECK(said[0].numbers == std::vector<float>{6, 8});
-  CHECK_THROWS_WITH_AS(asks.run({}), "no graph node produces 'x'", std::runtime_error);
+  CHECK_THROWS_WITH_AS((void)asks.run({}), "no graph node produces 'x'", std::runtime_error);
 }
 
 TEST_CASE("operators that are not known are told before anything is computed") {
