@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "optimizers/core/data/reader_version.hpp"
+#include "messages/types/reader_version.hpp"
 
 // What is learned from, and who has which part of it. Defaults are those of the swarm file.
 

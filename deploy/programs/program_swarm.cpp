@@ -154,11 +154,6 @@ std::vector<std::string> present_program(report_input& report) {
                       : programs::results_of(file, outputs);
     programs::store_factors(outcome.factors, results);
     programs::store_reader(outcome.reader, results);
-    if (outcome.reader == reader_version::unspecified) {
-      results.warnings.emplace_back(
-          "the sites may have different table readers, which matters for durations and yes/no "
-          "labels; beside release 0.3.0, set data.reader: 1 on the other hosts");
-    }
   } catch (const std::invalid_argument& error) {
     results.failure = error.what();
   }

@@ -147,8 +147,8 @@ result<model_examples, data_error> read_by_fitting_reader(
   if (!v1_bytes) return failure{v1_bytes.error()};
   auto v1 = read_model_rows(*std::move(v1_bytes), model, earlier, factors, splits);
   auto v2 = read_model_rows(std::move(bytes), model, source, factors, splits);
-  const auto found =
-      find_model_reader(model, v1 ? &v1->examples : nullptr, v2 ? &v2->examples : nullptr, splits);
+  const auto found = find_model_reader(model.schema, model.range, v1 ? &v1->examples : nullptr,
+                                       v2 ? &v2->examples : nullptr, splits);
   if (found.is_ambiguous) {
     return failure{data_error{.file = source.written.path.string(),
                               .expected = "a known table reader",

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "optimizers/core/data/reader_version.hpp"
+#include "messages/types/reader_version.hpp"
 #include "optimizers/core/model_files/onnx_tensor.hpp"
 
 namespace starling {

@@ -64,8 +64,13 @@ class member_host {
   [[nodiscard]] virtual const std::string& file() const = 0;
   /// Checks the hash and the approval of a file from the centre, and installs the site's part.
   virtual messages::result<part, stop_cause> install_received(std::string file) = 0;
-  /// Why this site's table would mean something else than those of the other hosts.
-  [[nodiscard]] virtual std::optional<stop_cause> reader_conflict() const { return std::nullopt; }
+  /// That of the tables in this process.
+  [[nodiscard]] virtual reader_version table_reader() const { return latest_reader; }
+  /// Takes the reader of all sites, which is unspecified if they differ or one has reported none.
+  /// Returns why a table in this process may then mean something else than the others.
+  [[nodiscard]] virtual std::optional<stop_cause> accept_reader(reader_version) {
+    return std::nullopt;
+  }
   /// A site is about to run its part.
   [[nodiscard]] virtual std::string use_approval() = 0;
   [[nodiscard]] virtual bool logs() const = 0;

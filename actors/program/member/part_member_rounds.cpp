@@ -82,7 +82,7 @@ bool part_member::on(node_id from, const file_item& file) {
 }
 
 void part_member::send_ready() {
-  ready_item ready;
+  ready_item ready{.reader = host_->table_reader()};
   for (const auto& cut : saved_.cuts) ready.cuts.push_back(cut.first);
   if (terms_->masked) {
     const messages::agreement_seed seed(host_->fresh_entropy().bytes());
@@ -101,7 +101,7 @@ bool part_member::on(node_id from, const ready_item& ready) {
 }
 
 void part_member::begin_all() {
-  begin_item begin;
+  begin_item begin{.reader = ready_.begin()->second.reader};
   for (const auto& cut : saved_.cuts) {
     const bool common = std::ranges::all_of(ready_, [&cut](const auto& site) {
       return std::ranges::count(site.second.cuts, cut.first) > 0;
@@ -112,7 +112,9 @@ void part_member::begin_all() {
     const auto& ready = site.second;
     if (begin.cuts.empty() && !ready.cuts.empty()) return fail(no_common_checkpoint);
     begin.keys.insert(begin.keys.end(), ready.keys.begin(), ready.keys.end());
+    if (ready.reader != begin.reader) begin.reader = reader_version::unspecified;
   }
+  if (const auto conflict = host_->accept_reader(begin.reader)) return fail(*conflict);
   begin_from(begin.cuts);
   send_to_sites(begin);
 }
@@ -125,7 +127,7 @@ bool part_member::on(node_id from, const begin_item& begin) {
   }
   begin_from(begin.cuts);
   if (phase_ != phase::running) return true;
-  if (const auto conflict = host_->reader_conflict()) {
+  if (const auto conflict = host_->accept_reader(begin.reader)) {
     fail(*conflict);
     return true;
   }

@@ -75,9 +75,6 @@ class program_process final : public actors::program_run,
           {place_of(site), totals_[site.value].numbers_sent, outputs_of(site)});
     }
     outcome.outputs = outputs_of(centre_member());
-    outcome.reader = installer_.reader();
-    if (outcome.reader != reader_version::v1 && member_with_reader_1())
-      outcome.reader = reader_version::unspecified;
     for (const auto& site : installer_.sites()) {
       auto& factors = outcome.factors[site.name];
       for (const auto& column : site.table.columns) factors[column.name] = column.factor;
@@ -110,12 +107,20 @@ class program_process final : public actors::program_run,
     keep_file();
     return *std::move(installed);
   }
-  std::optional<stop_cause> reader_conflict() const override {
-    const auto older = member_with_reader_1();
-    const auto column = older ? installer_.column_without_reader() : std::nullopt;
+  reader_version table_reader() const override { return installer_.reader(); }
+  std::optional<stop_cause> accept_reader(reader_version common) override {
+    const std::scoped_lock lock(mutex_);
+    outcome_.reader = common;
+    const auto column =
+        common == reader_version::unspecified ? installer_.column_without_reader() : std::nullopt;
     if (!column) return std::nullopt;
-    return stop_cause{optimizers::other_reader_error(place_of(*older), reader_version::v1, *column),
-                      "release 0.3.0 reads its table differently, so it must set data.reader",
+    const auto why = [](const std::string& where) {
+      return "another host has a different table reader or reports none, and the readers differ "
+             "in " +
+             where +
+             "; set data.reader to that host's, which is 1 for release 0.3.0 and 2 for 0.4.0";
+    };
+    return stop_cause{why(optimizers::column_or_table(*column)), why("its table"),
                       optimizers::unknown_reader_cause()};
   }
   std::string use_approval() override {
@@ -173,13 +178,6 @@ class program_process final : public actors::program_run,
  private:
   [[nodiscard]] node_id centre_member() const {
     return {static_cast<std::uint32_t>(terms_->sites.size())};
-  }
-  /// Release 0.3.0 speaks version 3 of the protocol. Those before it read no typed tables.
-  [[nodiscard]] std::optional<node_id> member_with_reader_1() const {
-    for (std::uint32_t i = 0; home_ && presence_ && i <= centre_member().value; ++i) {
-      if (presence_->protocol(home_->host_of({i})) == actors::host_protocol::v3) return node_id{i};
-    }
-    return std::nullopt;
   }
   [[nodiscard]] std::string place_of(node_id member) const {
     return member == centre_member() ? centre : terms_->sites[member.value];

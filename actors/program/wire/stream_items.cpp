@@ -23,10 +23,30 @@ std::optional<T> decoded_or_none(std::span<const std::byte> bytes,
   return *std::move(value);
 }
 
+/// `ready` or `begin` with its optional field.
+struct item_with_reader {
+  std::vector<cut_id> cuts{};
+  std::vector<signed_mask_key> keys{};
+  std::uint8_t reader = 0;
+
+  [[maybe_unused]] static constexpr auto name = "with_reader";
+  static constexpr auto fields(auto& self) { return std::tie(self.cuts, self.keys, self.reader); }
+};
+using numbered_item_with_reader = std::pair<std::uint64_t, item_with_reader>;
+
 }  // namespace
 
 std::vector<std::byte> encode_item(const stream_item& item) {
-  return encoded_or_empty(item);
+  return std::visit(
+      [&item](const auto& one) {
+        if constexpr (requires { one.reader; }) {
+          if (one.reader != reader_version::unspecified)
+            return encoded_or_empty(numbered_item_with_reader{
+                item.index(), {one.cuts, one.keys, static_cast<std::uint8_t>(one.reader)}});
+        }
+        return encoded_or_empty(item);
+      },
+      item);
 }
 
 std::vector<std::byte> encode_item(const stop_notice& notice) {
@@ -38,7 +58,17 @@ std::vector<std::byte> encode_item(const saved_part& saved) {
 }
 
 std::optional<stream_item> decode_item(std::span<const std::byte> bytes) {
-  return decoded_or_none<stream_item>(bytes, {item_bytes_max, masked_sites_max});
+  const messages::codec_limits limits{item_bytes_max, masked_sites_max};
+  auto item = decoded_or_none<stream_item>(bytes, limits);
+  if (!item) return item;
+  const auto reader = [&] {
+    const auto longer = decoded_or_none<numbered_item_with_reader>(bytes, limits);
+    const auto told = longer ? reader_version{longer->second.reader} : reader_version::unspecified;
+    return told <= latest_reader ? told : reader_version::unspecified;
+  };
+  if (auto* ready = std::get_if<ready_item>(&*item)) ready->reader = reader();
+  if (auto* begin = std::get_if<begin_item>(&*item)) begin->reader = reader();
+  return item;
 }
 
 std::optional<stop_notice> decode_stop(std::span<const std::byte> bytes) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/program/wire/masked_sums.hpp"
+#include "messages/types/reader_version.hpp"
 #include "messages/types/shared_bytes.hpp"
 
 // What the members of a program's run send each other: docs/protocols/programs.md.
@@ -49,6 +50,7 @@ struct offer_item {
 struct ready_item {
   std::vector<cut_id> cuts{};           ///< From which it can resume; none: it starts afresh.
   std::vector<signed_mask_key> keys{};  ///< One with secure aggregation, else none.
+  reader_version reader{};  ///< Of its table. An optional last field, which 0.4.0 lacks.
 
   static constexpr auto name = "ready";
   static constexpr auto fields(auto& self) { return std::tie(self.cuts, self.keys); }
@@ -58,6 +60,7 @@ struct ready_item {
 struct begin_item {
   std::vector<cut_id> cuts{};           ///< The one to resume from, or none.
   std::vector<signed_mask_key> keys{};  ///< Of all sites, or none.
+  reader_version reader{};  ///< The one that all sites have reported, if any. Optional too.
 
   static constexpr auto name = "begin";
   static constexpr auto fields(auto& self) { return std::tie(self.cuts, self.keys); }

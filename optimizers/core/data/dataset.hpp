@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "messages/types/reader_version.hpp"
 #include "messages/types/run_cause.hpp"
-#include "optimizers/core/data/reader_version.hpp"
 
 namespace starling::optimizers {
 

@@ -6,7 +6,7 @@
 
 // Numbers as people, programs and spreadsheets write them into a table.
 
-#include "optimizers/core/data/reader_version.hpp"
+#include "messages/types/reader_version.hpp"
 
 namespace starling::optimizers {
 

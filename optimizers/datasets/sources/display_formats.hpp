@@ -4,7 +4,7 @@
 #include <initializer_list>
 #include <string>
 
-#include "optimizers/core/data/reader_version.hpp"
+#include "messages/types/reader_version.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/datasets/sources/typed_column.hpp"
 

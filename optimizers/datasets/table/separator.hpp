@@ -3,8 +3,8 @@
 #include <string_view>
 #include <vector>
 
+#include "messages/types/reader_version.hpp"
 #include "messages/types/result.hpp"
-#include "optimizers/core/data/reader_version.hpp"
 #include "optimizers/core/data/table_records.hpp"
 
 namespace starling::optimizers {

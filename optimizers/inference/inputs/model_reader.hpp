@@ -1,6 +1,7 @@
 #pragma once
 
-#include "optimizers/inference/model_examples.hpp"
+#include "optimizers/core/model_files/input_range.hpp"
+#include "optimizers/inference/inputs/held_out_rows.hpp"
 
 namespace starling::optimizers {
 
@@ -12,7 +13,8 @@ struct found_reader {
 
 /// Finds the reader of a model that records none, from one table as readers 1 and 2 give it. A
 /// reading that has failed is null.
-found_reader find_model_reader(const trained_model& model, const dataset* v1, const dataset* v2,
+found_reader find_model_reader(const table_schema& schema, const input_range& range,
+                               const dataset* v1, const dataset* v2,
                                const std::vector<held_out_split>& splits);
 
 }  // namespace starling::optimizers

@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "optimizers/core/data/reader_version.hpp"
+#include "messages/types/reader_version.hpp"
 #include "optimizers/onnx/format/onnx_file.hpp"
 #include "optimizers/programs/statistics/options.hpp"
 

@@ -118,7 +118,7 @@ class Typed(Samples):
 
     def test_a_validation_reads_as_its_model_did(self) -> None:
         def auc(*words: str) -> float:
-            return json.loads(self.call(*words).stdout)["auc"]
+            return json.loads(self.call(*words).stdout)["validation"][0]["value"]
 
         expected = auc("evaluate", "0.4.0/smokes.json", "visits.sav", "--json")
         self.assertGreater(expected, 0.6)
@@ -134,15 +134,38 @@ class Typed(Samples):
         self.assertAlmostEqual(auc(*validate, "--model=1.json"), expected)
         self.assertIn("a later release", self.call(*validate, "--model=3.json", status=2).stderr)
 
-    def test_a_host_stops_if_another_would_read_its_table_differently(self) -> None:
+    def two_hosts(self, swarm: str) -> hosts.Fleet:
+        """Host a has reader 1, and b has chosen none."""
         addresses = [f"127.0.0.1:{port}" for port in hosts.free_ports(2)]
         fleet = hosts.Fleet(self.starling, self.folder, addresses, nodes_each=1)
         self.addCleanup(fleet.close)
-        fleet.write("swarm: {nodes: 2}\nrounds: {max: 2}\nmodel: {kind: softmax}\n"
-                    "data: {kind: csv, path: '{host}.sav', label: y}\nhosts:\n")
+        fleet.write(swarm + "hosts:\n")
         for name in fleet.names:
             shutil.copy(self.folder / "visits.sav", self.folder / f"{name}.sav")
         fleet.flags["a"] = ["--set=data.reader=1"]
+        return fleet
+
+    def test_a_program_runs_once_its_sites_have_one_reader(self) -> None:
+        fleet = self.two_hosts("program: p.onnx\ndata: {kind: csv, path: '{host}.sav'}\n")
+        self.call("program", "build", "glm", "--formula=y ~ age + stay", "--family=binomial",
+                  "-o", "p.onnx")
+        for name in fleet.names:
+            self.call("program", "approve", "p.onnx", f"--key={name}.key", "--runs=2")
+        fleet.start()
+        self.assertNotIn(0, fleet.wait().values())
+        self.assertIn("differ in column 'stay'; set data.reader", fleet.log("b"))
+        fleet.forget()
+        fleet.flags["b"] = fleet.flags["a"]
+        fleet.start()
+        self.assertEqual(fleet.wait(), {"a": 0, "b": 0})
+        results = fleet.result("a")["program"]["results"]
+        self.assertEqual(results["table_reader"], 1)
+        self.assertAlmostEqual(results["coefficients"][2]["estimate"],
+                               self.stored("0.3.0/stay.json")["coefficients"][2]["estimate"], 10)
+
+    def test_a_host_stops_if_another_would_read_its_table_differently(self) -> None:
+        fleet = self.two_hosts("swarm: {nodes: 2}\nrounds: {max: 2}\nmodel: {kind: softmax}\n"
+                               "data: {kind: csv, path: '{host}.sav', label: y}\n")
         fleet.start()
         self.assertEqual(fleet.wait("b"), {"b": 2})
         self.assertIn("host a has table reader 1, and the readers differ in column 'stay'",

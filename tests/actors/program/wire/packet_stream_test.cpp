@@ -92,6 +92,10 @@ TEST_CASE("a stream tells a malformed packet from a peer that remembers an earli
 TEST_CASE("the bytes of stream items are those of docs/protocols/programs.md") {
   const auto hex = [](const auto& item) { return messages::to_hex(encode_item(item)); };
   CHECK(hex(stream_item(ready_item{})) == "9201929090");
+  const stream_item with_reader = ready_item{.reader = starling::reader_version::v1};
+  CHECK(hex(with_reader) == "920193909001");
+  CHECK(std::get<ready_item>(*decode_item(encode_item(with_reader))).reader ==
+        starling::reader_version::v1);
   CHECK(hex(stream_item(file_item{})) == "920391c400");
   CHECK(hex(stream_item(round_item{3, true})) == "92069203c3");
   CHECK(hex(stream_item(done_item{3})) == "92079103");
