@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The compiler launcher of the quick build; see docs/decisions/0036-tests-run-on-the-quick-build.md.
+# The quick build's compiler launcher; see docs/decisions/0054-two-compilers-in-the-quick-build.md.
 # Usage: quick_compile.sh GCC OPTION…      in the build folder
 # A C++20 command with -Og and -DSTARLING_PRECOMPILED=NAME goes to clang, with precompiled/NAME.pch.
 # Any other runs as it is.
@@ -20,14 +20,25 @@ done
 
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1  # far fewer page faults
 # -O1 only permits inlining here. Like GCC at -Og, it fuses no multiplication with an addition.
-clang=(clang++-19 -Wno-unknown-warning-option "${options[@]}" -Wno-sign-conversion -std=c++20 -fPIC
-  -pthread -O1 -ffp-contract=off -fno-strict-aliasing -Xclang -disable-llvm-passes
-  -Xclang -disable-lifetime-markers)
+# Clang 19 reports a deprecated function inside std::stable_sort of libstdc++ 12.
+clang=(clang++-19 -Wno-unknown-warning-option "${options[@]}" -Wno-sign-conversion
+  -Wno-deprecated-declarations -std=c++20 -fPIC -pthread -O1 -ffp-contract=off -fno-strict-aliasing
+  -Xclang -disable-llvm-passes -Xclang -disable-lifetime-markers)
 [[ $output != *.pch ]] || exec "${clang[@]}" -fpch-instantiate-templates -o "$output"
 
+trap 'rm -f "$output.bc"' EXIT
 # Inlining small functions removes most of the cost of templates, at run time and in the back end.
-passes='function(sroa),cgscc(inline,function(sroa,early-cse,simplifycfg))'
+passes='function(lower-expect,sroa),cgscc(inline,function(sroa,early-cse,simplifycfg))'
 "${clang[@]}" -include-pch "precompiled/$header.pch" -emit-llvm -o - |
   opt-19 -disable-verify -passes="$passes,elim-avail-extern,globaldce" \
-    -inline-threshold=40 -inlinehint-threshold=40 |
-  llc-19 -disable-verify -O0 -relocation-model=pic -filetype=obj -o "$output"
+    -inline-threshold=60 -inlinehint-threshold=60 -o "$output.bc"
+llc-19 -disable-verify -O0 -relocation-model=pic -filetype=obj "$output.bc" -o "$output"
+
+# The linker must not replace GCC's copy of an inline function by clang's. The two number lambdas
+# differently, GCC's copy carries its thunks, and numerical code needs the optimised one. So clang's
+# get a suffix, as do the tables of lambdas, whose mangled names have "Ul". Variables stay shared.
+llvm-dis-19 --materialize-metadata "$output.bc" -o - |
+  awk '/^define linkonce_odr |^@[^ ]*Ul[^ ]* = linkonce_odr / && match($0, /@_Z[A-Za-z0-9_]+/) {
+    name = substr($0, RSTART + 1, RLENGTH - 1)
+    print name, name ".clang"
+  }' | llvm-objcopy-19 --redefine-syms=/dev/stdin "$output"

@@ -5,7 +5,6 @@ set(STARLING_TEST_DATA "${PROJECT_SOURCE_DIR}/../shared/data" CACHE PATH
 
 include(StarlingTests)
 
-# The same options in the quick and the optimised build, so that ccache serves both.
 if(CMAKE_BUILD_TYPE STREQUAL Release)
   add_compile_options(-Og)
 endif()

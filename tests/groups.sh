@@ -23,7 +23,7 @@ needs_optimised() { [[ $1 =~ ^(wheel|install|soak)$ ]]; }
 # minutes_needed NAME: the group's time, with that of the optimised build if it is still to be made.
 minutes_needed() {
   local build_minutes=0
-  if needs_optimised "$1" && [ ! -f build/release/build.ninja ]; then build_minutes=18; fi
+  if needs_optimised "$1" && [ ! -f build/release/build.ninja ]; then build_minutes=35; fi
   echo $((${group_minutes[$1]} + build_minutes))
 }
 

@@ -5,6 +5,7 @@ Usage: tidy.py BUILD_FOLDER COMMIT
 Most of the time goes into headers, so the changed files of an area, such as actors/core, are
 checked as one unit. A unit that passed before and is the same now is not checked again, nor
 are the lines of commits that have passed on this machine.
+GCC also parses each unit: the quick build hides its warnings, and missing includes.
 Exit status 1: something was found.
 """
 import concurrent.futures
@@ -29,6 +30,8 @@ CHECKER = ["clang-tidy-14", "--quiet", "--config-file=.clang-tidy", "--header-fi
              for word in ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"))]
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
                      "starling-tidy")
+GCC = ["g++", "-fsyntax-only", "-Wshadow=local", "-Wno-subobject-linkage"]
+NOT_FOR_GCC = {"-Wshadow", "-Wno-everything"}
 FIRMWARE = "deploy/firmware/"  # built by another toolchain
 PATTERNS = ["*.cpp", "*.hpp"]
 
@@ -129,6 +132,10 @@ def check_unit(paths, lines, known):
             return ""
         answer = subprocess.run([*CHECKER, f"--line-filter={line_filter}", unit.name, "--",
                                  *options], capture_output=True, text=True, check=False)
+        if answer.returncode == 0:
+            words = [word for word in options if word not in NOT_FOR_GCC]
+            answer = subprocess.run([*GCC, *words, unit.name], capture_output=True, text=True,
+                                    check=False)
     if answer.returncode == 0:
         passed.touch()
         return ""

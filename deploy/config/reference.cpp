@@ -130,7 +130,7 @@ std::string kinds_cell(const key& one) {
   return text;
 }
 
-std::string row(const key& one) {
+std::string key_row(const key& one) {
   return "| `" + one.name + "` | " + type_name(one.type) + " | " +
          cell(one.chooses() ? "see below" : one.accepted) + " | " + cell(default_cell(one)) +
          " | " + kinds_cell(one) + " | " + cell(one.sentence) + " |\n";
@@ -200,7 +200,7 @@ std::string reference_markdown() {
     std::string below;
     for (const key& one : keys()) {
       if (one.section != part.path) continue;
-      text += row(one);
+      text += key_row(one);
       below += details(one);
     }
     text += below;

@@ -11,7 +11,7 @@ esac
 (
   cd "$root"
   source deploy/packages.sh
-  install_missing "${packages_build[@]}"
+  install_missing "${packages_build[@]}" "${packages_quick[@]}"
   build_program
 )
 exec "$root/build/release/bin/starling" run "$root/examples/radio_fleet.yaml" \

@@ -306,5 +306,6 @@ nav:
           - docs/decisions/0051-only-the-code-is-isolated.md
           - docs/decisions/0052-a-model-is-split-into-fixed-pipelines.md
           - docs/decisions/0053-defaults-that-were-unsafe.md
+          - docs/decisions/0054-two-compilers-in-the-quick-build.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

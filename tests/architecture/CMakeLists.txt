@@ -17,8 +17,10 @@ foreach(part IN ITEMS messages transports aggregation optimizers actors deploy p
   endforeach()
 endforeach()
 file(GENERATE OUTPUT objects.txt CONTENT "${objects}")
-starling_script_test("architecture: each module links with its dependencies alone"
-  modules.py ${PROJECT_SOURCE_DIR}/cmake/modules.txt ${CMAKE_CURRENT_BINARY_DIR}/objects.txt)
+if(NOT starling_joined_units)  # the optimised build has several modules in one object
+  starling_script_test("architecture: each module links with its dependencies alone"
+    modules.py ${PROJECT_SOURCE_DIR}/cmake/modules.txt ${CMAKE_CURRENT_BINARY_DIR}/objects.txt)
+endif()
 
 # A failure is seen to be one, by the same means as everywhere else.
 add_executable(canary canary.cpp $<TARGET_OBJECTS:starling_test_main>)

@@ -9,7 +9,7 @@ namespace {
 
 using use = dataset::column::use;
 
-constexpr std::size_t name_max = 256;
+constexpr std::size_t column_name_max = 256;
 
 bool is_pair(const node& from) {
   return from.what == node::kind::map && from.children.size() == 1;
@@ -49,7 +49,7 @@ value<dataset::column> column() {
       into.what = use::drop;
       name.text.erase(0, 1);
     }
-    return read_text(name, name_max, false, into.name);
+    return read_text(name, column_name_max, false, into.name);
   };
   const auto write = [=](const dataset::column& x) {
     if (x.what == use::only) return quoted(x.name);
@@ -71,7 +71,7 @@ value<dataset::given_scale> given_scale() {
     const auto& numbers = from.children[0].children;
     if (auto wrong = mean.read(numbers[0], folder, into.mean)) return wrong;
     if (auto wrong = deviation.read(numbers[1], folder, into.deviation)) return wrong;
-    return read_text(key_of(from), name_max, false, into.name);
+    return read_text(key_of(from), column_name_max, false, into.name);
   };
   const auto write = [=](const dataset::given_scale& x) {
     return quoted(x.name) + ": [" + mean.write(x.mean) + ", " + deviation.write(x.deviation) + ']';

@@ -45,9 +45,9 @@ std::optional<run_cause> exceeded_limit(const run_task& task) {
   return std::nullopt;
 }
 
-run_observer earlier_events(const run_files& files) {
+actors::federation::run_observer earlier_events(const run_files& files) {
   constexpr std::size_t piece = 1 << 16;
-  run_observer seen;
+  actors::federation::run_observer seen;
   event_reader reader;
   const auto text = fs::exists(files.folder / "events.jsonl") ? files.read("events.jsonl") : "";
   for (std::size_t at = 0; at < text.size(); at += piece) {
