@@ -6,6 +6,7 @@
 #include "deploy/library/extension/installed_model.hpp"
 #include "deploy/library/service/registry.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
+#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/core/model_files/model_metadata.hpp"
 #include "optimizers/core/model_files/own_model.hpp"
@@ -21,6 +22,8 @@ void record_model(const swarm_options& options, const actors::plug_ins& own,
                   const actors::prepared& ready, const std::string& host, report_input& report) {
   const auto& data = ready.data;
   report.inputs = optimizers::notes_on_data(data);
+  report.inputs[optimizers::reader_key] =
+      optimizers::reader_text(or_latest(optimizers::reader_of(options.data)));
   modules().record_model(options, own, ready, host, report);
   if (!ready.learned || !data.train) return;
   const auto& train = *data.train;

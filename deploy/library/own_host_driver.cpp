@@ -234,6 +234,16 @@ void bind_settings(const host_flags& flags, const actors::plan& run, actors::hos
   if (!files.empty()) binding["the files of the model or its tokenizer"] = files;
 }
 
+std::shared_ptr<actors::host_settings> settings_from_flags(const host_flags& flags) {
+  auto settings = std::make_shared<actors::host_settings>();
+  settings->attest = flags.attest;
+  settings->smallest_cell = flags.smallest_cell;
+  settings->shared_inputs = flags.shared_inputs;
+  settings->shared_classes = flags.shared_classes;
+  settings->said = flags.said;
+  return settings;
+}
+
 }  // namespace
 
 own_settings own_host(const host_flags& flags, actors::plan& run, const news_listener& on_news) {
@@ -247,15 +257,10 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   if (!seeds) return flag_error("--key", seeds.error());
   messages::identity self(seeds->signing, seeds->agreement);
   auto introduced = introduction(self, *mine, run, flags);
-  auto settings = std::make_shared<actors::host_settings>();
+  auto settings = settings_from_flags(flags);
   settings->self = std::make_shared<const actors::own_identity>(
       actors::own_identity{std::move(self), std::move(introduced)});
   settings->listen = actors::listening_text(mine->address, flags.listen);
-  settings->attest = flags.attest;
-  settings->smallest_cell = flags.smallest_cell;
-  settings->shared_inputs = flags.shared_inputs;
-  settings->shared_classes = flags.shared_classes;
-  settings->said = flags.said;
   for (std::size_t i = 0; i < hosts.list.size(); ++i) {
     if (std::ranges::count(flags.absent, hosts.list[i].name) > 0) settings->absent.push_back(i);
   }

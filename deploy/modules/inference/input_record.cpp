@@ -5,7 +5,6 @@
 #include "deploy/library/service/registry.hpp"
 #include "deploy/modules/inference/start_reader.hpp"
 #include "deploy/report/figures/report_input.hpp"
-#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/inference/model_loader.hpp"
@@ -45,10 +44,7 @@ void record_inputs(const swarm_options& options, const actors::plug_ins& own,
     report.inputs.merge(optimizers::policy_metadata(trained.shape()));
   }
   const auto& data = ready.data;
-  if (!ready.learned || !data.train) return;
-  report.inputs[optimizers::reader_key] =
-      optimizers::reader_text(or_latest(optimizers::reader_of(options.data)));
-  if (own.data) return;
+  if (!ready.learned || !data.train || own.data) return;
   report.inputs.merge(optimizers::notes_on_inputs(unit_factors_of(options, *data.train, host), {}));
   report.inputs.merge(optimizers::notes_on_table_format(options.data));
   if (options.privacy.enabled()) return;  // the fingerprints are exact statistics of the rows

@@ -35,6 +35,9 @@ struct input_folder : support::scratch_folder {
 
 TEST_CASE("the mapping beside a table goes with it") {
   const input_folder folder({"t/a.csv", "t/a.mapping.yaml", "t/b.mapping.yaml"});
+  CHECK(folder.list({{"t/a.csv", path_use::required, ""}}) == "t/a.csv");  // another tool's file
+  for (const auto* name : {"t/a.mapping.yaml", "t/b.mapping.yaml"})
+    folder.write(name, "variables: {age: years}");
   CHECK(folder.list({{"t/a.csv", path_use::required, ""}}) == "t/a.csv t/a.mapping.yaml");
 }
 
