@@ -22,10 +22,10 @@ void record_model(const swarm_options& options, const actors::plug_ins& own,
                   const actors::prepared& ready, const std::string& host, report_input& report) {
   const auto& data = ready.data;
   report.inputs = optimizers::notes_on_data(data);
-  report.inputs[optimizers::reader_key] =
-      optimizers::reader_text(or_latest(optimizers::reader_of(options.data)));
   modules().record_model(options, own, ready, host, report);
   if (!ready.learned || !data.train) return;
+  report.inputs[optimizers::reader_key] =
+      optimizers::reader_text(or_latest(optimizers::reader_of(options.data)));
   const auto& train = *data.train;
   if (!own.learned && !own.make_learned) {
     report.inputs.merge(optimizers::notes_on_model(actors::model_options_of(options), train));
