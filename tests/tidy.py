@@ -95,7 +95,8 @@ def area_of(path):
 def options_for(paths, known):
     """The options of these files together; a header has those of the nearest source file."""
     sources = [path for path in paths if path in known]
-    sources = sources or [min(known, key=lambda path: -len(os.path.commonpath([path, paths[0]])))]
+    usual = (path for path, words in known.items() if "-std=c++17" not in words)
+    sources = sources or [min(usual, key=lambda path: -len(os.path.commonpath([path, paths[0]])))]
     options = list(known[sources[0]])
     for path in sources[1:]:
         options += [word for word in known[path] if word.startswith("-D") and word not in options]
