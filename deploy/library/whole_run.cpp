@@ -447,6 +447,12 @@ void whole_run::complete(run_result outcome, bool external) {
                                                agreed->hash != result.model_hash) {
     input_.beside_model[optimizers::prefer_swarm_model_file] =
         "This folder stands for swarm_model.safetensors.\n";
+    if (wishes_.report)
+      tell(run_news::kind::remark, "commands that are given the run folder use the swarm's model");
+  } else if (wishes_.report && options_.hosts.prefer_swarm_model.value_or(false) && !agreed &&
+             !result.model_scope.empty()) {
+    tell(run_news::kind::remark,
+         "the hosts have agreed on no model, so the run folder has only this host's");
   }
   if (wishes_.report && wishes_.report_files) {
     for (auto& [name, bytes] : wishes_.report_files(result))

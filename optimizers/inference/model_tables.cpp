@@ -151,8 +151,8 @@ result<model_examples, data_error> read_by_fitting_reader(
                                        v2 ? &v2->examples : nullptr, splits);
   if (found.is_ambiguous) {
     return failure{data_error{.file = source.written.path.string(),
-                              .expected = "a known table reader",
-                              .found = "that " + unknown_reader_error("the model", found.column),
+                              .expected = "a choice of data.reader",
+                              .found = "none: " + unknown_reader_error("the model", found.column),
                               .unit = data_error::place::line,
                               .why = unknown_reader_cause()}};
   }

@@ -95,8 +95,7 @@ std::string unknown_reader_error(const std::string& stored, const std::string& c
   return stored + " does not show which release wrote it, and releases read " +
          column_or_table(column) +
          " differently\nhint: add --set data.reader=1 if it is from 0.3.0 or earlier, and "
-         "otherwise "
-         "--set data.reader=2";
+         "otherwise --set data.reader=2; a site gives its data set the key reader in site.yaml";
 }
 
 std::string other_reader_error(const std::string& host, reader_version theirs,
