@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/data/yaml_quotes.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -191,6 +192,10 @@ messages::result<node, config_error> parse_document(std::string_view text,
   try {
     YAML::Parser parser(stream);
     if (!parser.HandleNextDocument(builder)) return node{};
+    if (const auto open = optimizers::find_unclosed_quote(lines)) {
+      return messages::failure{config_error{file, open->line, open->column, "",
+                                            "this is not YAML: the quote is never closed", ""}};
+    }
     node document = builder.take();
     tree_builder second(file);
     if (parser.HandleNextDocument(second)) {

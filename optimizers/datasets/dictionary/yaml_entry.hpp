@@ -11,6 +11,7 @@
 #include "messages/text/printable.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/core/data/typed_number.hpp"
+#include "optimizers/core/data/yaml_quotes.hpp"
 #include "optimizers/datasets/dictionary/dictionary.hpp"
 
 namespace starling::optimizers {
@@ -24,7 +25,12 @@ struct yaml_entry {
   static yaml_entry parse(const std::string& text) {
     if (text.size() > dictionary_bytes_max) throw dictionary_error(0, "", "it has more than 1 MiB");
     try {
-      return {YAML::Load(text)};
+      const auto root = YAML::Load(text);
+      if (const auto open = find_unclosed_quote(text)) {
+        throw dictionary_error(static_cast<int>(open->line), "",
+                               "it is not YAML: the quote is never closed");
+      }
+      return {root};
     } catch (const YAML::Exception& error) {
       throw dictionary_error(error.mark.line + 1, "", "it is not YAML: " + error.msg);
     }

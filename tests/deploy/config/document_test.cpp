@@ -122,6 +122,20 @@ TEST_CASE("what is not YAML is refused at its place") {
   CHECK(refusal("a: b: c\n").line == 1);
 }
 
+TEST_CASE("an unclosed quote does not swallow the keys after it") {
+  for (const std::string quote : {"\"", "'"}) {
+    for (const std::string end : {"\n", "\r\n", "\n\n  ", "\n# last\n"}) {
+      const auto error = refusal(("a: 1\nb: " + quote).append("x\nc: 2").append(end));
+      CHECK(error.line == 2);
+      CHECK(error.column == 4);
+      CHECK(error.message == "this is not YAML: the quote is never closed");
+    }
+  }
+  for (const char* text : {"a: it's\n", "a: 'two\n  lines'\n", "a: |\n  \"x\n", "a: 1 # \"\n",
+                           "'x'", "['x']", "a: 'x'\n---\n"})
+    CHECK(parse_document(text, "swarm.yaml"));
+}
+
 TEST_CASE("an expanding document is refused before it expands") {
   const std::string bomb =
       "a: &a [x,x,x,x,x,x,x,x,x]\nb: &b [*a,*a,*a,*a,*a,*a,*a,*a,*a]\nc: [*b,*b,*b,*b,*b,*b,*b]\n";

@@ -27,5 +27,7 @@ TEST_CASE("a mistake in a dictionary or a mapping is rejected with its key") {
     CAPTURE(text);
     CHECK_THROWS_WITH_AS(parse_mapping(text), doctest::Contains("a"), dictionary_error);
   }
+  CHECK_THROWS_WITH_AS(parse_mapping("a: 'x\nb: y\n"), doctest::Contains("never closed"),
+                       dictionary_error);
   CHECK_THROWS_AS(parse_mapping(std::string(dictionary_bytes_max + 1, ' ')), dictionary_error);
 }
