@@ -7,6 +7,7 @@
 #include <deque>
 #include <future>
 
+#include "actors/core/supervisor/first_failure_actor.hpp"
 #include "actors/federation/hub/run_store_driver.hpp"
 #include "actors/federation/links/relay_table_driver.hpp"
 #include "actors/network/peer/interface/peer_ticket.hpp"
@@ -48,16 +49,27 @@ namespace {
 
 using hub_handle = caf::typed_actor<caf::reacts_to<hub_mail>>;
 
+constexpr std::chrono::minutes hub_answer_time_max{2};
+
+/// After a failed assertion or allocation, the core may be half way through a step.
+bool leaves_state_unknown(const std::exception& error) {
+  return typeid(error) == typeid(std::logic_error) ||
+         dynamic_cast<const std::bad_alloc*>(&error) != nullptr;
+}
+
 class hub_actor : public hub_handle::base {
  public:
   hub_actor(caf::actor_config& config, const std::shared_ptr<run_store>& store,
-            const hub_folder& stored, peer_sessions* sessions, hub_services services)
+            const hub_folder& stored, peer_sessions* sessions, hub_services services,
+            first_failure* failure)
       : hub_handle::base(config),
         key_(stored.key),
         store_(store),
         core_(stored),
         sessions_(sessions),
-        services_(std::move(services)) {}
+        services_(std::move(services)) {
+    escalate_exceptions(*this, *failure);
+  }
 
   behavior_type make_behavior() override {
     send(hub_handle(this), hub_mail{hub_tick{}});
@@ -70,6 +82,7 @@ class hub_actor : public hub_handle::base {
     try {
       take(mail);
     } catch (const std::exception& error) {
+      if (leaves_state_unknown(error)) throw;
       if constexpr (requires { mail.answer; }) {
         mail.answer->set_exception(std::current_exception());
       } else if (std::exchange(last_error_, error.what()) != error.what()) {
@@ -172,6 +185,7 @@ class hub_actor : public hub_handle::base {
   void guarded_effect(const Effect& effect) try {
     carry_out(effect);
   } catch (const std::exception& error) {
+    if (leaves_state_unknown(error)) throw;
     services_.log({hub_effects::log::level::error, error.what()});
   }
 
@@ -336,6 +350,7 @@ class hub_actor : public hub_handle::base {
 }  // namespace
 
 struct hub_service::state {
+  first_failure failure;
   hub_handle actor;
   std::future<void> ended;
 
@@ -344,6 +359,9 @@ struct hub_service::state {
     asked<Question, Answer> mail{std::move(question)};
     auto answer = mail.answer->get_future();
     caf::anon_send(actor, hub_mail{std::move(mail)});
+    if (answer.wait_for(hub_answer_time_max) != std::future_status::ready)
+      throw std::runtime_error("the hub has not answered in two minutes; it may still act later");
+    failure.throw_if_any("the hub");
     return answer.get();
   }
 };
@@ -354,8 +372,8 @@ hub_service::hub_service(const std::filesystem::path& folder, hub_folder stored,
   const auto store = std::make_shared<run_store>(folder);
   stored.active = store->active();
   stored.offers = store->offers();
-  state_->actor = sessions.system().spawn<hub_actor, caf::detached>(store, stored, &sessions,
-                                                                    std::move(services));
+  state_->actor = sessions.system().spawn<hub_actor, caf::detached>(
+      store, stored, &sessions, std::move(services), &state_->failure);
   const auto ended = std::make_shared<std::promise<void>>();
   state_->ended = ended->get_future();
   state_->actor->attach_functor([ended] { ended->set_value(); });
@@ -402,7 +420,12 @@ bridge_side hub_service::link(const json& request) {
 }
 
 void hub_service::ignore_sessions() {
-  state_->ask<bool>(ask_to_ignore_sessions{});
+  // The mailbox keeps the order, so this needs no answer.
+  caf::anon_send(state_->actor, hub_mail{asked<ask_to_ignore_sessions, bool>{}});
+}
+
+void hub_service::throw_if_failed() const {
+  state_->failure.throw_if_any("the hub");
 }
 
 }  // namespace starling::actors::federation

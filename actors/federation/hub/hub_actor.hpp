@@ -33,7 +33,8 @@ struct hub_view {
   std::uint64_t relayed = 0;
 };
 
-/// The typed actor that runs `hub_core`. Any thread may call these; each waits for the answer.
+/// The typed actor that runs `hub_core`. Any thread may call these; each waits for the answer,
+/// with a time limit.
 class hub_service {
  public:
   hub_service(const std::filesystem::path& folder, hub_folder stored, peer_sessions& sessions,
@@ -54,6 +55,8 @@ class hub_service {
   std::pair<std::shared_ptr<channel_bridge>, std::size_t> link(const json& request);
   /// Sites that leave from now on are not taken for lost.
   void ignore_sessions();
+  /// After a failure the owner must end it. A new hub recovers from the store.
+  void throw_if_failed() const;
 
  private:
   struct state;

@@ -6,7 +6,11 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <deque>
 #include <future>
+#include <map>
+#include <system_error>
 
+#include "actors/core/plan/worker_pool_actor.hpp"
+#include "actors/core/supervisor/first_failure_actor.hpp"
 #include "actors/federation/links/link_identity_driver.hpp"
 
 namespace starling::actors::federation {
@@ -30,43 +34,53 @@ namespace {
 using site_handle = caf::typed_actor<caf::reacts_to<site_mail>>;
 using site_worker_handle = caf::typed_actor<caf::reacts_to<site_task>>;
 
-/// Shared by the site's actor and its workers. The last of them to end fulfils the promise.
+/// Shared by the site's actor and its workers. Their owner keeps it until they have ended.
 struct site_context {
   site_environment* environment = nullptr;
-  std::promise<void> ended;
-
-  ~site_context() { ended.set_value(); }
+  first_failure* failure = nullptr;
 };
 
-/// Has a thread of its own, and ends with its last handle.
+/// Whether a worker performs it.
+bool is_task(const site_effect& effect) {
+  return std::holds_alternative<site_effects::review>(effect) ||
+         std::holds_alternative<site_effects::upload_result>(effect) ||
+         std::holds_alternative<site_effects::start_host>(effect) ||
+         std::holds_alternative<site_effects::read_report>(effect) ||
+         std::holds_alternative<site_effects::store_result>(effect);
+}
+
+/// Has a thread of its own.
 class site_worker : public site_worker_handle::base {
  public:
-  site_worker(caf::actor_config& config, std::shared_ptr<site_context> context, site_handle site)
-      : site_worker_handle::base(config), context_(std::move(context)), site_(std::move(site)) {}
+  site_worker(caf::actor_config& config, site_context context, site_handle site)
+      : site_worker_handle::base(config), context_(context), site_(std::move(site)) {
+    escalate_exceptions(*this, *context_.failure);
+  }
 
   behavior_type make_behavior() override {
     return {[this](const site_task& task) {
       const auto tell = [this](site_event event) {
         caf::anon_send(site_, site_mail{std::move(event)});
       };
-      tell(context_->environment->perform(task.what, tell));
+      tell(context_.environment->perform(task.what, tell));
     }};
   }
-  void on_exit() override {
-    context_.reset();
-    site_ = nullptr;
-  }
+  void on_exit() override { site_ = nullptr; }
 
  private:
-  std::shared_ptr<site_context> context_;
+  site_context context_;
   site_handle site_;
 };
 
 class site_actor : public site_handle::base {
  public:
-  site_actor(caf::actor_config& config, const site_folder& stored,
-             std::shared_ptr<site_context> context)
-      : site_handle::base(config), core_(stored), context_(std::move(context)) {}
+  site_actor(caf::actor_config& config, const site_folder& stored, site_context context)
+      : site_handle::base(config), core_(stored), context_(context) {
+    escalate_exceptions(*this, *context_.failure);
+    set_down_handler([this](const caf::down_msg& worker) {
+      if (const auto ended = threads_.extract(worker.source.id())) ended.mapped()->stop();
+    });
+  }
 
   behavior_type make_behavior() override {
     take(site_event{site_events::time_passed{}});
@@ -75,8 +89,9 @@ class site_actor : public site_handle::base {
     }};
   }
   void on_exit() override {
-    context_.reset();
-    reviewer_ = downloader_ = nullptr;
+    for (auto* worker : {&reviewer_, &downloader_})
+      caf::anon_send_exit(std::exchange(*worker, nullptr), caf::exit_reason::user_shutdown);
+    for (const auto& entry : std::exchange(threads_, {})) entry.second->stop();
   }
 
  private:
@@ -94,7 +109,7 @@ class site_actor : public site_handle::base {
   }
 
   void take(site_event event) {
-    auto& environment = *context_->environment;
+    auto& environment = *context_.environment;
     const bool is_tick = std::holds_alternative<site_events::time_passed>(event);
     if (is_tick)
       delayed_send(site_handle(this), std::chrono::milliseconds(250),
@@ -112,44 +127,66 @@ class site_actor : public site_handle::base {
       for (auto& effect : effects) {
         if (auto answer = environment.carry_out(effect, core_.members())) {
           events.insert(events.begin() + answers++, *std::move(answer));
-        } else {
-          delegate_task(std::move(effect));
+        } else if (is_task(effect)) {
+          waiting_.push_back(std::move(effect));
         }
       }
     }
+    delegate_waiting_tasks();
     if ((is_tick || mailbox().empty()) && !std::exchange(is_shown_, true))
       environment.show(core_.view());
   }
 
+  /// Tasks wait while no thread can start, as at a container's limit of processes.
+  void delegate_waiting_tasks() try {
+    for (; !waiting_.empty(); waiting_.pop_front()) delegate_task(waiting_.front());
+    lacks_threads_ = false;
+  } catch (const std::system_error& error) {
+    if (std::exchange(lacks_threads_, true)) return;
+    context_.environment->carry_out(
+        site_effects::log{site_effects::log::level::warning,
+                          std::string("runs wait until a thread can start: ") + error.what()},
+        core_.members());
+  }
+
   /// Reviews keep their order, and those without files do not wait for a download.
-  void delegate_task(site_effect effect) {
-    const auto fresh = [this] {
-      return system().spawn<site_worker, caf::detached>(context_, site_handle(this));
-    };
-    const auto* review = std::get_if<site_effects::review>(&effect);
-    const auto* upload = std::get_if<site_effects::upload_result>(&effect);
-    site_worker_handle worker;
+  void delegate_task(site_effect& task) {
+    const auto* review = std::get_if<site_effects::review>(&task);
+    const auto* upload = std::get_if<site_effects::upload_result>(&task);
     if (review != nullptr || (upload != nullptr && upload->task.number == 0)) {
       auto& standing = review != nullptr && review->plan.files.empty() ? reviewer_ : downloader_;
-      worker = standing ? standing : standing = fresh();
-    } else if (upload != nullptr || std::holds_alternative<site_effects::start_host>(effect) ||
-               std::holds_alternative<site_effects::read_report>(effect) ||
-               std::holds_alternative<site_effects::store_result>(effect)) {
-      worker = fresh();
+      if (!standing) standing = start_worker();
+      return caf::anon_send(standing, site_task{std::move(task)});
     }
-    if (worker) caf::anon_send(worker, site_task{std::move(effect)});
+    const auto worker = start_worker();
+    caf::anon_send(worker, site_task{std::move(task)});
+    caf::anon_send_exit(worker, caf::exit_reason::user_shutdown);
+  }
+
+  /// Not `caf::detached`: if its thread cannot start, CAF 0.17 waits for that actor for ever.
+  site_worker_handle start_worker() {
+    const auto thread = std::make_shared<worker_pool>(system(), 1);
+    site_worker_handle worker =
+        spawn_on<site_worker>(system(), thread, context_, site_handle(this));
+    threads_[worker.id()] = thread;
+    monitor(worker);
+    return worker;
   }
 
   site_core core_;
-  std::shared_ptr<site_context> context_;
+  site_context context_;
   site_worker_handle reviewer_;
   site_worker_handle downloader_;
+  std::map<caf::actor_id, std::shared_ptr<worker_pool>> threads_;  ///< By worker.
+  std::deque<site_effect> waiting_;
+  bool lacks_threads_ = false;
   bool is_shown_ = false;
 };
 
 }  // namespace
 
 struct site_service::state {
+  first_failure failure;
   site_handle actor;
   std::future<void> ended;
 };
@@ -157,11 +194,11 @@ struct site_service::state {
 site_service::site_service(site_folder stored, peer_sessions& sessions,
                            site_environment& environment)
     : state_(std::make_unique<state>()) {
-  auto context = std::make_shared<site_context>();
-  context->environment = &environment;
-  state_->ended = context->ended.get_future();
-  state_->actor =
-      sessions.system().spawn<site_actor, caf::detached>(std::move(stored), std::move(context));
+  state_->actor = sessions.system().spawn<site_actor, caf::detached>(
+      std::move(stored), site_context{&environment, &state_->failure});
+  const auto ended = std::make_shared<std::promise<void>>();
+  state_->ended = ended->get_future();
+  state_->actor->attach_functor([ended] { ended->set_value(); });
   sessions.deliver_to([actor = state_->actor](peer_event event) {
     caf::anon_send(actor, site_mail{std::move(event)});
   });
@@ -170,6 +207,10 @@ site_service::site_service(site_folder stored, peer_sessions& sessions,
 site_service::~site_service() {
   caf::anon_send_exit(state_->actor, caf::exit_reason::user_shutdown);
   state_->ended.wait();
+}
+
+void site_service::throw_if_failed() const {
+  state_->failure.throw_if_any("the site");
 }
 
 }  // namespace starling::actors::federation

@@ -29,6 +29,10 @@ class site_service {
   /// Waits for the workers, whose tasks the environment must have ended.
   ~site_service();
 
+  /// Call it several times a second. After a failure nobody enforces the policy, so the owner must
+  /// stop the hosts. A new site recovers from the folder.
+  void throw_if_failed() const;
+
  private:
   struct state;
   std::unique_ptr<state> state_;

@@ -60,11 +60,18 @@ void serve_with_certificate(const member& self, const std::string& address) {
     const auto left = expires - seconds_now();
     return left <= std::chrono::days(15) || (left <= std::chrono::days(30) && runs.is_idle());
   };
-  for (; !asked_to_end() && !is_due(); std::this_thread::sleep_for(std::chrono::milliseconds(250)))
-    runs.tick();
+  std::exception_ptr failure;
+  try {
+    for (; !asked_to_end() && !is_due();
+         std::this_thread::sleep_for(std::chrono::milliseconds(250)))
+      runs.tick();
+  } catch (...) {
+    failure = std::current_exception();
+  }
   runs.stop();
   jobs.stop();
   server.close();
+  if (failure) std::rethrow_exception(failure);
 }
 
 void serve_hub(const hub_arguments& a) {

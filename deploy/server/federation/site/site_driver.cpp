@@ -76,6 +76,7 @@ void site::connect() {
 
 void site::serve(const std::function<bool()>& stop) {
   for (; !stop(); std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
+    service_->throw_if_failed();
     if (transports::now() > redial_at_.load()) connect();
     acceptor_.expire();
     if (worker_is_due_.exchange(false)) run_worker();

@@ -40,6 +40,8 @@ folder_watch::folder_watch(member self, log_function log)
   for (const auto& entry : file_.datasets)
     state_.ledgers[entry.first] = read_ledger(self_, entry.first, file_.policy.delta);
   scope_code_approvals(self_);
+  read_decisions();
+  if (!decisions_problem_.empty()) throw std::runtime_error(decisions_problem_);
 }
 
 void folder_watch::read_policy() try {
@@ -85,11 +87,17 @@ void folder_watch::read_catalogue() {
     if (!catalogue_stamp_.empty())
       state_.catalogue = std::move(read);  // or the policy has changed since
   }
-  if (const auto stamp = catalogue_stamp(file_); std::exchange(catalogue_stamp_, stamp) != stamp)
+  const auto stamp = catalogue_stamp(file_);
+  if (stamp == catalogue_stamp_) return;
+  try {
     next_catalogue_ = std::async(std::launch::async, catalogue_of, file_);
+  } catch (const std::system_error&) {
+    return;  // no thread can start now, and the next call tries again
+  }
+  catalogue_stamp_ = stamp;
 }
 
-void folder_watch::read_decisions() {
+void folder_watch::read_decisions() try {
   std::error_code missing;
   const auto changed = std::max(fs::last_write_time(self_.folder / "approved", missing),
                                 fs::last_write_time(self_.folder / "denied", missing));
@@ -97,15 +105,20 @@ void folder_watch::read_decisions() {
   const auto now = fs::file_time_type::clock::now();
   if (changed < decisions_read_ && decisions_read_ < now) return;
   decisions_read_ = now - std::chrono::seconds(2);
+  const auto denied = names_in(self_.folder / "denied");
+  state_.denied.clear();
+  for (const auto& id : denied) {
+    const auto reason = optimizers::read_whole(self_.folder / "denied" / id);
+    state_.denied[id] = reason ? *reason : "";
+  }
   if (auto approved = names_in(self_.folder / "approved"); approved != state_.approved) {
     state_.approved = std::move(approved);
     view_.reset();
   }
-  state_.denied.clear();
-  for (const auto& id : names_in(self_.folder / "denied")) {
-    const auto reason = optimizers::read_whole(self_.folder / "denied" / id);
-    state_.denied[id] = reason ? *reason : "";
-  }
+  decisions_problem_.clear();
+} catch (const std::runtime_error& error) {  // the decisions that are known stay in force
+  decisions_read_ = fs::file_time_type::min();
+  decisions_problem_ = error.what();
 }
 
 void folder_watch::read_ledgers(bool at_once) try {
@@ -132,6 +145,7 @@ std::optional<folder_state> folder_watch::changed(const roster& members, bool at
   read_decisions();
   read_ledgers(at_once);
   state_.problem = policy_problem_.empty() ? ledger_problem_ : policy_problem_;
+  if (state_.problem.empty()) state_.problem = decisions_problem_;
   if (state_.problem.empty()) state_.problem = record_problem;
   state_.missing_files.clear();
   for (const auto& [name, data] : file_.datasets) {

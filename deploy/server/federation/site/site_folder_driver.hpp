@@ -16,7 +16,7 @@ site_folder read_site_folder(const member& self, const site_file& file, site_rec
 /// Notices what the steward and the hosts change in a site's folder. For one thread.
 class folder_watch {
  public:
-  /// Throws if site.yaml or a ledger is invalid.
+  /// Throws if site.yaml or a ledger is invalid, or the steward's decisions cannot be read.
   folder_watch(member self, log_function log);
 
   /// See `site_environment::changed_folder`.
@@ -47,6 +47,7 @@ class folder_watch {
   std::optional<folder_state> reported_;
   std::string policy_problem_;
   std::string ledger_problem_;
+  std::string decisions_problem_;
   fs::file_time_type decisions_read_ = fs::file_time_type::min();
   messages::time_point ledgers_due_;
 };

@@ -36,6 +36,8 @@ std::set<std::string> names_in(const fs::path& folder) {
     const auto name = at->path().filename().string();
     if (name.starts_with("code-") || name.find('.') == std::string::npos) found.insert(name);
   }
+  if (missing && missing != std::errc::no_such_file_or_directory)
+    throw std::runtime_error(folder.string() + " cannot be listed: " + missing.message());
   return found;
 }
 

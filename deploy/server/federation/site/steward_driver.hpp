@@ -15,6 +15,7 @@ site_file read_site_file(const member& self);
 messages::result<optimizers::column_table, optimizers::data_error> open_table(
     const site_dataset& data);
 /// Of the files in a folder, which may be missing; without those that are being written.
+/// Throws if it cannot be listed.
 std::set<std::string> names_in(const fs::path& folder);
 
 /// The epsilon of `known` is kept if the ledger has not changed.
