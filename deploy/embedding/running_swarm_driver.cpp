@@ -13,6 +13,12 @@ struct running_swarm::background {
   }
   ~background() { session.stop(); }
 
+  /// Observers may use the handle until the run has ended.
+  void stop_and_wait() {
+    session.stop();
+    result.wait();
+  }
+
   deploy::swarm_session session;
   std::shared_future<run_result> result;
   std::jthread thread;  // last, so that it is joined first
@@ -24,13 +30,16 @@ running_swarm training::start() const {
 
 running_swarm::running_swarm(std::unique_ptr<background> run) : run_(std::move(run)) {}
 running_swarm::running_swarm(running_swarm&&) noexcept = default;
-running_swarm& running_swarm::operator=(running_swarm&&) noexcept = default;
 
-/// Observers may use the handle until the run has ended.
+running_swarm& running_swarm::operator=(running_swarm&& other) noexcept {
+  if (this == &other) return *this;
+  if (run_) run_->stop_and_wait();
+  run_ = std::move(other.run_);
+  return *this;
+}
+
 running_swarm::~running_swarm() {
-  if (!run_) return;
-  stop();
-  run_->result.wait();
+  if (run_) run_->stop_and_wait();
 }
 
 run_result running_swarm::wait() {

@@ -30,7 +30,9 @@ link_actor::link_actor(caf::actor_config& config, std::unique_ptr<transports::li
     : batch_link_handle::base(config),
       link_(std::move(link)),
       wires_(std::move(wires)),
-      batch_(batch) {}
+      batch_(batch) {
+  escalate_exceptions(*this, *wires_->failure);
+}
 
 link_actor::behavior_type link_actor::make_behavior() {
   return {

@@ -13,6 +13,7 @@
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/reports/member_report.hpp"
 #include "actors/core/reports/whisper.hpp"
+#include "actors/core/supervisor/first_failure_actor.hpp"
 #include "messages/vocabulary/round_messages.hpp"
 #include "transports/link/link.hpp"
 
@@ -112,6 +113,8 @@ struct wiring {
   /// See actors/core/link/batches_actor.hpp. Null: each report and letter is a CAF message of its
   /// own.
   std::shared_ptr<message_batches> batches{};
+  /// Of a link or the supervisor. It ends the run.
+  std::shared_ptr<first_failure> failure = std::make_shared<first_failure>();
 };
 
 /// The actors of a run that has not started yet.

@@ -33,6 +33,7 @@ supervisor_actor::supervisor_actor(caf::actor_config& config, std::shared_ptr<co
       policy_(wires_->shared->options.supervision),
       on_spawned_(std::move(on_spawned)),
       on_crash_(std::move(on_crash)) {
+  escalate_exceptions(*this, *wires_->failure);
   set_down_handler([this](const caf::down_msg& what) { crashed(what); });
 }
 

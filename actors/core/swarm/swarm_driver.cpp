@@ -87,12 +87,13 @@ bool interrupted(const run_settings& settings) {
   return settings.interrupt != nullptr && settings.interrupt->load(std::memory_order_relaxed);
 }
 
+/// After a failure the run ends as if interrupted, so that its checkpoint is written.
 void run_really(const run_settings& settings, const std::future<run_result>& done,
-                const monitor_handle& monitor) {
+                const wiring& wires) {
   bool told = false;
   while (done.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready) {
-    if (interrupted(settings) && !told) {
-      caf::anon_send(monitor, interrupt_run{});
+    if ((interrupted(settings) || wires.failure->has_happened()) && !told) {
+      caf::anon_send(wires.monitor, interrupt_run{});
       told = true;
     }
   }
@@ -271,7 +272,13 @@ stage_end run_actors(plan description, const run_settings& settings,
       [&crashes](messages::node_id member, const std::string& why) { crashes.add(member, why); });
   caf::anon_send(supervisor, spawn_swarm{});
   if (settings.host) {
-    spawned.get_future().wait();  // nobody may be missing when the others' first letters come
+    // Nobody may be missing when the others' first letters come.
+    for (const auto all = spawned.get_future();
+         all.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready;) {
+      if (!wires->failure->has_happened()) continue;
+      end_actors(supervisor);
+      wires->failure->rethrow_if_any();
+    }
     hosts = modules().connect_hosts({system, wires, supervisor}, settings);
     open(*hosts, [&] { end_actors(supervisor); });
   } else if (!simulated) {
@@ -283,9 +290,10 @@ stage_end run_actors(plan description, const run_settings& settings,
     if (simulated) {
       simulated->run({&system, wires, supervisor}, done);
     } else {
-      run_really(settings, done, wires->monitor);
+      run_really(settings, done, *wires);
     }
     result = done.get();
+    wires->failure->rethrow_if_any();
     modules().after_run(*shared, result);
   } catch (...) {
     if (hosts) hosts->dismiss();

@@ -99,6 +99,7 @@ void virtual_run::run(const virtual_swarm& swarm, const std::future<run_result>&
   const auto& monitor = swarm.wires->monitor;
   if (resumed_) {
     scheduler.run();
+    swarm.wires->failure->rethrow_if_any();
     restore_snapshot(swarm, *resumed_);
     resumed_.reset();
     after_step(swarm);
@@ -110,6 +111,7 @@ void virtual_run::run(const virtual_swarm& swarm, const std::future<run_result>&
        ++steps) {
     // Without a job or a timer nothing can ever happen again.
     const bool stuck = !scheduler.try_run_once() && !scheduler.trigger_timeout();
+    swarm.wires->failure->rethrow_if_any();  // a snapshot cannot hold an actor that has ended
     const bool interrupted =
         steps % jobs_per_look == 0 && interrupt != nullptr && interrupt->load();
     if (stuck || interrupted) caf::anon_send(monitor, interrupt_run{});

@@ -84,7 +84,9 @@ void take_down(caf::actor_system& system, const wiring& wires, const supervisor_
   }
   if (wires.conspiracy) caf::anon_send_exit(wires.conspiracy, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(wires.monitor, caf::exit_reason::user_shutdown);
-  if (wires.shared->live.pool) {  // a system of the run's own waits for them when it ends
+  // A system of the run's own waits for them when it ends, which is after the result is read.
+  const bool members_write_results = wires.shared->books || wires.shared->personal;
+  if (wires.shared->live.pool || (members_write_results && !virtual_time)) {
     const caf::scoped_actor self(system);
     for (const auto& member : members) self->wait_for(member);
     for (const auto& link : wires.direct_links) self->wait_for(link);

@@ -233,3 +233,19 @@ TEST_CASE("trainer, subscriber and controller can be behind CAF's remoting") {
   CHECK(mentions(training_by(unreachable, topology::star{}).run(), "add_message_types"));
   caf::anon_send_exit(there, caf::exit_reason::user_shutdown);
 }
+
+TEST_CASE("the longest timeout of a trainer does not overflow") {
+  trainers_application application;
+  const auto trainer = application.trainer({}, 0, 3);
+  const auto result =
+      swarm_builder()
+          .nodes(3)
+          .topology(topology::star{})
+          .build()
+          .train(actor_trainers([trainer](messages::node_id) { return trainer; },
+                                messages::tensor(1), std::chrono::milliseconds::max()))
+          .max_rounds(4)
+          .run();
+  CHECK(result.succeeded());
+  CHECK(result.rounds == 4);
+}
