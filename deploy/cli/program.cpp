@@ -89,6 +89,7 @@ int program(int count, char** words, const extensions& own) {
       be_cell && count == 6 && words[1] == actors::cell_word)
     be_cell(std::span<char*, 4>(words + 2, 4), own.tasks());
   restart_with_better_blas(words);
+  deploy::restart_without_blas_threads_if_limited(words);
   optimizers::use_one_blas_thread();
   messages::tensor_pool().advise({.allocated = actors::huge_page_advice().allocated});
   deploy::filter_terminal_output();

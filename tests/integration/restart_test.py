@@ -217,8 +217,9 @@ class Restarts(standing.Standing):
         self.assertIn("2.bin: reading it needs 2.0 GiB of memory", self.said)
         self.call(*limited, "job", "run", "--task", "x", "--input", "2.bin", status=2)
         self.assertIn("32 MiB", self.said)
-        # OpenBLAS would wait for ever for the second thread's buffer, or for the first.
-        for kibibytes in 250000, 450000:
+        # OpenBLAS would wait for ever for the second thread's buffer, or for the first, and CAF
+        # for a thread without a stack. Where that happens depends on the size of the program.
+        for kibibytes in *range(200000, 300000, 5000), 450000:
             tight = self.start("sh", "-c", f'ulimit -v {kibibytes}; exec starling "$@"', "-", "run",
                                "small.yaml", "--threads=2", "--set=model.kind=mlp",
                                "--set=model.layers=[64,256,10]", "--set=rounds.max=2")

@@ -22,6 +22,7 @@
 #include "actors/core/reports/program_run.hpp"
 #include "actors/core/supervisor/crash_log.hpp"
 #include "actors/core/supervisor/supervisor_actor.hpp"
+#include "actors/core/supervisor/thread_check_driver.hpp"
 #include "actors/core/swarm/growth.hpp"
 #include "actors/core/swarm/monitor/monitor_actor.hpp"
 #include "actors/core/swarm/virtual_run_driver.hpp"
@@ -174,6 +175,9 @@ class system_of_run {
  public:
   system_of_run(plan& run, const run_settings& settings) : system_(settings.system) {
     if (system_ == nullptr || settings.virtual_time || settings.host) {
+      const std::size_t caf_service_threads = settings.host ? 4 : 2;
+      if (!settings.virtual_time)
+        require_threads(scheduler_threads(settings, run) + caf_service_threads);
       system_ = &own_.emplace(config_.emplace(settings, run));
     } else {
       run.live.pool = pool_ =

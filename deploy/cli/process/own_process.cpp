@@ -73,6 +73,26 @@ void start_again(char** arguments) {
   execv("/proc/self/exe", arguments);  // the file has another name by now
 }
 
+void restart_without_blas_threads_if_limited(char** arguments) {
+  constexpr const char* variable = "OPENBLAS_NUM_THREADS";
+  constexpr const char* saved = "OPENBLAS_NUM_THREADS_BEFORE_RESTART";
+  const auto is_limited = [](auto resource) {
+    rlimit limit{};
+    return getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
+  };
+  if (std::getenv(saved) == nullptr && openblas_get_num_threads() > 1 &&
+      (is_limited(RLIMIT_AS) || is_limited(RLIMIT_DATA))) {
+    const char* given = std::getenv(variable);
+    setenv(saved, given != nullptr ? given : "", 1);
+    setenv(variable, "1", 1);
+    start_again(arguments);
+  }
+  if (const char* given = std::getenv(saved)) {
+    *given == '\0' ? unsetenv(variable) : setenv(variable, given, 1);
+    unsetenv(saved);
+  }
+}
+
 std::size_t threads_to_use(std::size_t asked) {
   const std::size_t wanted = asked > 0 ? asked : optimizers::usable_cores();
   return std::min(wanted, blas_callers_max());

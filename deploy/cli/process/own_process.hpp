@@ -17,6 +17,10 @@ void explain_uncaught_bad_alloc();
 /// Returns only where that fails.
 void start_again(char** arguments);
 
+/// OpenBLAS starts its threads when it is loaded. Where a ulimit denies one its buffer, it retries
+/// for ever, and the process cannot exit. Child processes get the environment as it was.
+void restart_without_blas_threads_if_limited(char** arguments);
+
 /// How many threads are to work where `asked` are asked for; 0: one per usable core. At most as
 /// many as may call OpenBLAS at once: with more of them it fails.
 std::size_t threads_to_use(std::size_t asked);

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstddef>
+#include <future>
+#include <stdexcept>
+#include <string>
+#include <system_error>
+#include <thread>
+#include <vector>
+
+namespace starling::actors {
+
+/// Throws unless that many more threads can exist at once. CAF 0.17 hangs in the constructor of an
+/// actor system that can start only some of its threads.
+inline void require_threads(std::size_t count) {
+  std::vector<std::jthread> started;
+  std::promise<void> release;  // its end wakes them before they are joined
+  const auto released = release.get_future().share();
+  try {
+    while (started.size() < count) started.emplace_back([released] { released.wait(); });
+  } catch (const std::system_error&) {
+    throw std::runtime_error("only " + std::to_string(started.size()) + " of " +
+                             std::to_string(count) +
+                             " threads can start; use fewer, or allow more memory (ulimit -v) or "
+                             "processes (ulimit -u, or the container's limit)");
+  }
+}
+
+}  // namespace starling::actors
