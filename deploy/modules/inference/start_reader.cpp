@@ -41,8 +41,6 @@ reader_version reader_of_start(const std::filesystem::path& path, const swarm_op
     optimizers::examples_source from{.file = site.path.string(), .written = *table};
     from.written.path = site.path;
     from.written.columns.clear();
-    const auto column = optimizers::reader_dependent_column(from.written);
-    if (!column) continue;
     // In a private run, no row may decide how the others are read.
     if (const auto model = optimizers::read_trained_model(path);
         model && !options.privacy.enabled()) {
@@ -50,6 +48,8 @@ reader_version reader_of_start(const std::filesystem::path& path, const swarm_op
       if (rows && rows->reader == reader_version::unspecified) continue;
       if (rows) return rows->reader;
     }
+    const auto column = optimizers::reader_dependent_column(from.written);
+    if (!column) continue;
     throw invalid_swarm("--start-from", optimizers::unknown_reader_error(path.string(), *column),
                         optimizers::unknown_reader_cause());
   }

@@ -116,6 +116,10 @@ class Typed(Samples):
             for run in "abc":
                 self.assertEqual(self.recorded_reader(f"{run}{reader}"), reader)
 
+    def test_a_starting_model_keeps_its_categories_of_rounded_time_stamps(self) -> None:
+        self.loss("stamps/swarm.yaml", "--start-from=stamps", "--report=next")
+        self.assertEqual(self.recorded_reader("next"), 1)
+
     def test_a_validation_reads_as_its_model_did(self) -> None:
         def auc(*words: str) -> float:
             return json.loads(self.call(*words).stdout)["validation"][0]["value"]
