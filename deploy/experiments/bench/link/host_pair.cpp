@@ -88,6 +88,10 @@ std::vector<messages::tensor> models_of(std::size_t bytes) {
   return models;
 }
 
+std::uint64_t round_of(const messages::letter& what) {
+  return std::visit([](const auto& message) { return message.round.value; }, what.what);
+}
+
 // Bare actors
 
 /// CAF as it comes, with our messages and certificates.
@@ -168,12 +172,14 @@ void with_host_pair(const host_pair_case& c, const std::function<void(exchange&)
     exchange here(c.update_bytes);
     const auto models = models_of(c.update_bytes);
     std::uint64_t round = 0;
+    std::uint64_t answered = 0;
     const paired_host host(
         {0, addresses, settings},
         [&](const messages::letter& what, const paired_host&) {
-          const auto* beat = std::get_if<messages::heartbeat>(&what.what);
-          if (beat == nullptr) return;
-          beat->round.value == 0 ? here.heard_long() : here.heard_short();
+          if (round_of(what) != ++answered)
+            return here.fail("message " + std::to_string(answered) + " was lost, or one repeated");
+          std::holds_alternative<messages::heartbeat>(what.what) ? here.heard_short()
+                                                                 : here.heard_long();
         },
         [&] { here.ready(); });
     here.wait_ready();
@@ -184,13 +190,13 @@ void with_host_pair(const host_pair_case& c, const std::function<void(exchange&)
     };
     measure(here);
   };
-  // Answers a heartbeat with one of the same round, and an update with one of round 0.
+  // Each answer names its message, because a host withholds one that equals another under way.
   const auto second = [&] {
     const paired_host host(
         {1, addresses, settings},
         [](const messages::letter& what, const paired_host& self) {
-          const auto* beat = std::get_if<messages::heartbeat>(&what.what);
-          self.say(beat != nullptr ? *beat : messages::heartbeat{});
+          if (std::holds_alternative<messages::heartbeat>(what.what)) return self.say(what.what);
+          self.say(messages::request_update{{round_of(what)}});
         },
         [] {});
     pause();
