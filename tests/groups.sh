@@ -18,7 +18,7 @@ group() {
 }
 
 # needs_optimised NAME: whether the group makes packages, or computes too much for the quick build.
-needs_optimised() { [[ $1 =~ ^(wheel|install|soak)$ ]]; }
+needs_optimised() { [[ $1 =~ ^(wheel|install|soak|benchmarks)$ ]]; }
 
 # minutes_needed NAME: the group's time, with that of the optimised build if it is still to be made.
 minutes_needed() {
@@ -99,6 +99,9 @@ group options 10 \
 group soak 15 \
   '^(actors|aggregation|optimizers|transports|messages|deploy/library|tests)/' \
   ''
+group benchmarks 45 \
+  '^(deploy/experiments/bench|docs/benchmarks|tests/(integration/)?benchmarks)/|/bench_' \
+  "python3-venv ${packages_firmware[*]} ${packages_firmware_riscv[*]}"
 group install 28 \
   '^(cmake/|CMake|pyproject|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
   "mmdebstrap git libtorch-dev ${packages_package[*]}"

@@ -395,7 +395,7 @@ void add_bench(CLI::App& program, int& status) {
                     bench_scaling, scaling_options);
   add<knowledge_case>(
       *bench, out, "knowledge", "Measure vector search, embeddings, and how agents merge and sync",
-      +[](const knowledge_case& c) { return module_commands().bench_knowledge(c); },
+      +[](const knowledge_case& c, bench_sink& to) { module_commands().bench_knowledge(c, to); },
       knowledge_bench_options);
   add<reinforcement_case>(*bench, out, "reinforcement",
                           "Measure the speed and the results of reinforcement learning",

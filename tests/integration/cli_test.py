@@ -550,6 +550,36 @@ class Bench(Cli):
             limits = 0 if words[0] == "knowledge" else lines  # its limits need --beside
             self.assertEqual(self.call("bench", *words).stdout.count("; limit "), limits)
 
+    def test_a_case_that_fails_is_named_and_the_others_run(self):
+        done = self.call("bench", "knowledge", "--group=merge", "--group=converge", "--group=sync",
+                         "--agents=5", "--repetitions=1", "--json", status=1, TMPDIR="nowhere")
+        self.assertEqual(len(done.stdout.splitlines()), 3)
+        self.assertIn("the case sync has failed: ", done.stderr)
+        done = self.call("bench", "knowledge", "--group=search", "--group=converge", "--agents=5",
+                         "--data=nowhere", "--json", status=2)
+        self.assertEqual(json.loads(done.stdout)["case"]["what"], "converge")
+        self.assertIn("the case search has failed: --data: ", done.stderr)
+
+    def test_rows_and_progress_show_before_the_end(self):
+        ours, theirs = pty.openpty()
+        self.addCleanup(os.close, ours)
+        with subprocess.Popen([self.starling, "bench", "membership", "--nodes=16", "--crashes=1",
+                               "--hours=8760"], stdout=subprocess.PIPE, stderr=theirs) as bench:
+            os.close(theirs)
+            shown = b""
+            try:
+                while b"case 3 of 10: false deaths" not in shown:
+                    shown += os.read(ours, 4096)
+            finally:
+                bench.kill()
+            self.assertEqual(len(bench.stdout.readlines()), 4)
+
+    def test_hosts_answer_each_of_many_updates(self):
+        for kind in "caf", "caf_tls":
+            done = self.call("bench", "link", "--kind", kind, "--round-trips=300", "--frames=100",
+                             "--repetitions=1")
+            self.assertEqual(len(done.stdout.splitlines()), 3)
+
 
 class Documents(Cli):
     """What README.md and the guides tell a reader to type does what they say."""

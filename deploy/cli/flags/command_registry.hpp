@@ -29,7 +29,7 @@ struct federation_request {
 };
 
 struct knowledge_case;
-struct measurement;
+class bench_sink;
 struct report_input;
 struct run_arguments;
 struct run_wishes;
@@ -66,7 +66,7 @@ struct command_registry {
   module_hook<messages::result<std::string, std::string>(
       const std::filesystem::path&, const dataset::csv&, const results_request&)>
       predict_from_results{"programs"};
-  module_hook<std::vector<measurement>(const knowledge_case&)> bench_knowledge{"knowledge"};
+  module_hook<void(const knowledge_case&, bench_sink&)> bench_knowledge{"knowledge"};
   /// Takes the first seed, the number of seeds, when to stop, and whether to print JSON or the
   /// trace.
   module_hook<int(std::uint64_t, std::uint64_t, const std::function<bool()>&, bool json,

@@ -22,6 +22,26 @@ struct measurement {
   double limit_value = 0;      ///< Measured in the same run unless `limit_what` says computed.
 };
 
+/// What a benchmark measures in one go, and what can fail alone.
+struct bench_step {
+  std::string name;
+  std::function<void()> measure;
+};
+
+/// Where a benchmark of several cases puts its rows.
+class bench_sink {
+ public:
+  virtual ~bench_sink() = default;
+  /// Prints the row at once.
+  virtual void add(const measurement& row) = 0;
+  /// Runs the steps in order. One that throws is named, and the others still run.
+  virtual void run(const std::vector<bench_step>& steps) = 0;
+
+  void add_all(const std::vector<measurement>& rows) {
+    for (const auto& row : rows) add(row);
+  }
+};
+
 /// `text` as a parameter's value.
 std::string json_text(const std::string& text);
 /// A value that is infinite (never reached) becomes null.
@@ -56,7 +76,7 @@ struct firmware_case {
   std::string images{};  ///< As `radio.images`.
 };
 /// Per board: the sizes of its images, and instructions as QEMU counts them.
-std::vector<measurement> bench_firmware(const firmware_case& c);
+void bench_firmware(const firmware_case& c, bench_sink& out);
 
 struct models_case {
   std::vector<std::string> models{};  ///< None: all of `bench_model_names`.
@@ -72,7 +92,7 @@ struct models_case {
 };
 std::vector<std::string> bench_model_names();
 /// Per model: forward, backward and a step of SGD on random examples.
-std::vector<measurement> bench_models(const models_case& c);
+void bench_models(const models_case& c, bench_sink& out);
 
 struct actors_case {
   std::size_t nodes = 1'000'000;
@@ -121,7 +141,7 @@ struct federated_case {
 };
 std::vector<std::string> bench_federated_groups();
 /// Each method beside what it is to improve on, with the same seeds.
-std::vector<measurement> bench_federated(const federated_case& c);
+void bench_federated(const federated_case& c, bench_sink& out);
 
 struct aggregation_case {
   /// "all", "growth": the published tables; "none": the pre-steps alone.
@@ -136,7 +156,7 @@ struct aggregation_case {
   std::size_t repetitions = 5;
 };
 /// Per case: milliseconds, and memory beside the input, once.
-std::vector<measurement> bench_aggregation(const aggregation_case& c);
+void bench_aggregation(const aggregation_case& c, bench_sink& out);
 
 struct optimize_case {
   std::string algorithm = "pso";
@@ -167,7 +187,7 @@ struct compress_case {
   std::size_t repetitions = 15;
 };
 /// Per chain and kind of data: speed there, speed back, how many times smaller.
-std::vector<measurement> bench_compress(const compress_case& c);
+void bench_compress(const compress_case& c, bench_sink& out);
 
 struct envelope_case {
   std::size_t bytes = 1024;  ///< Of the payload.
@@ -175,7 +195,7 @@ struct envelope_case {
   std::size_t repetitions = 9;
 };
 /// Per suite: CPU time to make and open a signed envelope, and one that its session vouches for.
-std::vector<measurement> bench_envelope(const envelope_case& c);
+void bench_envelope(const envelope_case& c, bench_sink& out);
 
 struct membership_case {
   std::size_t nodes = 128;  ///< Message rates also at a quarter and at eight times as many.
@@ -185,7 +205,7 @@ struct membership_case {
   std::size_t seeds = 5;
 };
 /// On a virtual clock: suspicion, death, false deaths, messages, healing.
-std::vector<measurement> bench_membership(const membership_case& c);
+void bench_membership(const membership_case& c, bench_sink& out);
 
 struct link_case {
   std::string kind = "tcp";

@@ -258,27 +258,29 @@ std::vector<aggregation_case> growth() {
 
 }  // namespace
 
-std::vector<measurement> bench_aggregation(const aggregation_case& c) {
+void bench_aggregation(const aggregation_case& c, bench_sink& out) {
   openblas_set_num_threads(1);  // as in a swarm: its threads are those of the rule
-  std::vector<measurement> out;
   std::vector<contribution> all;
   double read_once = 0;
-  auto cases = c.rule == "all"      ? table()
-               : c.rule == "growth" ? growth()
-                                    : std::vector<aggregation_case>{c};
-  for (aggregation_case& one : cases) {
-    one.threads = c.threads;
-    one.repetitions = c.repetitions;
+  const auto measure_one = [&](const aggregation_case& one) {
     if (all.size() != one.nodes || all.front().parameters.size() != one.dimension) {
       all.clear();
       all = proposals(one.nodes, one.dimension);
       read_once = reading(all, c.threads);
     }
     const auto figures = measure(one, all, read_once);
-    out.push_back(figures.time);
-    out.push_back(figures.memory);
+    out.add_all({figures.time, figures.memory});
+  };
+  if (c.rule != "all" && c.rule != "growth") return measure_one(c);
+  std::vector<bench_step> steps;
+  for (aggregation_case& one : c.rule == "all" ? table() : growth()) {
+    one.threads = c.threads;
+    one.repetitions = c.repetitions;
+    steps.push_back({(one.before.empty() ? "" : one.before.front() + '+') + one.rule +
+                         " n=" + std::to_string(one.nodes) + " d=" + std::to_string(one.dimension),
+                     [&, one] { measure_one(one); }});
   }
-  return out;
+  out.run(steps);
 }
 
 }  // namespace starling::deploy

@@ -58,7 +58,6 @@ Value& value_of(messages::result<Value, messages::compression_refusal>& result) 
 /// Speed there, speed back, and how much smaller.
 std::vector<measurement> measure(const compress_case& c, const std::string& text, bool sparse) {
   const auto chain = messages::parse_chain(text);
-  if (!chain) throw invalid_swarm("--chain", chain.error());
   tensor x = numbers(c.elements, sparse);
   const messages::compression_base base(tensor(c.elements));
   const messages::compression_inputs inputs{.seed = 1, .base = &base};
@@ -95,14 +94,19 @@ std::vector<measurement> measure(const compress_case& c, const std::string& text
 
 }  // namespace
 
-std::vector<measurement> bench_compress(const compress_case& c) {
-  std::vector<measurement> out;
+void bench_compress(const compress_case& c, bench_sink& out) {
+  for (const std::string& text : c.chains) {
+    if (const auto chain = messages::parse_chain(text); !chain)
+      throw invalid_swarm("--chain", chain.error());
+  }
+  std::vector<bench_step> steps;
   for (const bool sparse : {false, true}) {
     for (const std::string& chain : c.chains) {
-      for (measurement& m : measure(c, chain, sparse)) out.push_back(std::move(m));
+      steps.push_back({chain + (sparse ? " on sparse data" : ""),
+                       [&, sparse] { out.add_all(measure(c, chain, sparse)); }});
     }
   }
-  return out;
+  out.run(steps);
 }
 
 }  // namespace starling::deploy

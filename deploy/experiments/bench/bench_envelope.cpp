@@ -149,15 +149,19 @@ measurement measure_chunk_hash(const envelope_case& c) {
 
 }  // namespace
 
-std::vector<measurement> bench_envelope(const envelope_case& c) {
+void bench_envelope(const envelope_case& c, bench_sink& out) {
   std::vector<aead_suite> suites{aead_suite::xchacha20_poly1305};
   if (messages::machine_has(aead_suite::aes_256_gcm)) suites.push_back(aead_suite::aes_256_gcm);
-  std::vector<measurement> all;
+  std::vector<bench_step> steps;
   for (const auto suite : suites) {
-    for (const bool is_signed : {true, false}) all.push_back(measure(c, suite, is_signed));
+    for (const bool is_signed : {true, false}) {
+      steps.push_back({std::string(suite == aead_suite::aes_256_gcm ? "AES-GCM" : "XChaCha20") +
+                           (is_signed ? " with a signature" : ""),
+                       [&, suite, is_signed] { out.add(measure(c, suite, is_signed)); }});
+    }
   }
-  all.push_back(measure_chunk_hash(c));
-  return all;
+  steps.push_back({"hashing chunks", [&] { out.add(measure_chunk_hash(c)); }});
+  out.run(steps);
 }
 
 }  // namespace starling::deploy

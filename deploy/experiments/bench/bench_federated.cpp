@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <memory>
 #include <sstream>
 
 #include "actors/core/swarm/prepare.hpp"
@@ -269,7 +270,7 @@ std::vector<measurement> measure_method(const comparison_of_methods& of, const s
                      {"method", as_json_text(method)}},
                     figure.unit,
                     {},
-                    "the setting without the method",
+                    "",
                     0});
   }
   for (auto& seed = file->options.seed = 1; seed <= seeds; ++seed) {
@@ -278,6 +279,13 @@ std::vector<measurement> measure_method(const comparison_of_methods& of, const s
     for (std::size_t i = 0; i < rows.size(); ++i) rows[i].values.push_back(of.figures[i].of(run));
   }
   return rows;
+}
+
+void set_limits(std::vector<measurement>& rows, const std::vector<measurement>& baseline) {
+  for (std::size_t i = 0; i < baseline.size(); ++i) {
+    rows[i].limit_what = "the setting without the method";
+    rows[i].limit_value = median(baseline[i].values);
+  }
 }
 
 }  // namespace
@@ -290,21 +298,27 @@ std::vector<std::string> bench_federated_groups() {
   return names;
 }
 
-std::vector<measurement> bench_federated(const federated_case& c) {
+void bench_federated(const federated_case& c, bench_sink& out) {
   const auto mnist = optimizers::load(dataset::idx{c.path}, 1);
   if (!mnist) throw invalid_swarm("--data", optimizers::to_string(mnist.error()));
-  std::vector<measurement> all;
-  for (const auto& one : comparisons()) {
+  std::vector<bench_step> steps;
+  const auto all = comparisons();
+  for (const auto& one : all) {
     if (!c.groups.empty() && std::ranges::find(c.groups, one.group) == c.groups.end()) continue;
-    const auto baseline = measure_method(one, "", *mnist, c.seeds);
+    // Without its baseline, a method's rows have no limit.
+    const auto baseline = std::make_shared<std::vector<measurement>>();
+    const auto name = one.group + ' ' + as_json_text(one.setting);
+    steps.push_back(
+        {name, [&, baseline] { *baseline = measure_method(one, "", *mnist, c.seeds); }});
     for (const auto& method : one.methods) {
-      auto rows = measure_method(one, method, *mnist, c.seeds);
-      for (std::size_t i = 0; i < rows.size(); ++i)
-        rows[i].limit_value = median(baseline[i].values);
-      all.insert(all.end(), rows.begin(), rows.end());
+      steps.push_back({name + " with " + as_json_text(method), [&, baseline] {
+                         auto rows = measure_method(one, method, *mnist, c.seeds);
+                         set_limits(rows, *baseline);
+                         out.add_all(rows);
+                       }});
     }
   }
-  return all;
+  out.run(steps);
 }
 
 }  // namespace starling::deploy

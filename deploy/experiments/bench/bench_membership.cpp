@@ -78,7 +78,7 @@ detection crash_some(const membership_case& c, std::uint64_t seed, double loss) 
   return d;
 }
 
-void add_detection(const membership_case& c, double loss, std::vector<measurement>& all) {
+void add_detection(const membership_case& c, double loss, bench_sink& out) {
   const actors::membership_options o;
   const double waits = std::chrono::duration<double>(2 * o.ping_timeout + o.relay_timeout).count();
   const double least =
@@ -94,8 +94,7 @@ void add_detection(const membership_case& c, double loss, std::vector<measuremen
     suspected.values.push_back(mean(d.suspected));
     dead.values.push_back(median(d.dead));
   }
-  all.push_back(std::move(suspected));
-  all.push_back(std::move(dead));
+  out.add_all({suspected, dead});
 }
 
 measurement false_deaths(const membership_case& c) {
@@ -148,17 +147,19 @@ measurement healing(const membership_case& c) {
 
 }  // namespace
 
-std::vector<measurement> bench_membership(const membership_case& c) {
-  std::vector<measurement> all;
-  add_detection(c, 0, all);
-  add_detection(c, c.loss, all);
-  all.push_back(false_deaths(c));
+void bench_membership(const membership_case& c, bench_sink& out) {
+  std::vector<bench_step> steps;
+  for (const double loss : {0.0, c.loss})
+    steps.push_back({"detection, loss " + text(loss), [&, loss] { add_detection(c, loss, out); }});
+  steps.push_back({"false deaths", [&] { out.add(false_deaths(c)); }});
   for (const std::size_t nodes : {std::max<std::size_t>(2, c.nodes / 4), c.nodes, 8 * c.nodes}) {
-    all.push_back(message_rate(c, nodes, 0));
-    all.push_back(message_rate(c, nodes, c.loss));
+    for (const double loss : {0.0, c.loss}) {
+      steps.push_back({"messages of " + std::to_string(nodes) + " nodes, loss " + text(loss),
+                       [&, nodes, loss] { out.add(message_rate(c, nodes, loss)); }});
+    }
   }
-  all.push_back(healing(c));
-  return all;
+  steps.push_back({"healing", [&] { out.add(healing(c)); }});
+  out.run(steps);
 }
 
 }  // namespace starling::deploy

@@ -232,7 +232,7 @@ measurement in_bf16(measurement row, const subject& one, const optimizers::datas
 }
 
 void measure_model(const subject& one, const models_case& c, std::size_t threads, peer* other,
-                   std::vector<measurement>& all) {
+                   bench_sink& out) {
   const auto data = examples_for(one, c.batch);
   const optimizers::batch examples{data->inputs, data->targets};
   const auto made = optimizers::make_model(one.what, *data);
@@ -270,19 +270,20 @@ void measure_model(const subject& one, const models_case& c, std::size_t threads
   swarm.limit_value = median(of_ten);
   ddp.values = swarm.values;
   ddp.limit_value = median(of_ddp);
-  all.insert(all.end(), {alone, memory});
-  if (c.swarms) all.push_back(swarm);
-  if (c.swarms && other != nullptr) all.push_back(ddp);
+  out.add_all({alone, memory});
+  if (c.swarms) out.add(swarm);
+  if (c.swarms && other != nullptr) out.add(ddp);
   const auto* network = dynamic_cast<const optimizers::network*>(made->get());
   if (network == nullptr) return;
-  auto& speed = all.emplace_back(row("GFLOP/s, one process"));
+  auto speed = row("GFLOP/s, one process");
   // Forward, then two products of the same size on the way back.
   const double operations = 3e-9 * network->layers().flops() * static_cast<double>(c.batch);
   speed.values = {1000 * operations / median(alone.values)};
   speed.limit_what = "a product of 1024 × 1024 matrices on as many threads";
   speed.limit_value = peak_gflops(own.workers, threads);
+  out.add(speed);
   if (!network->reads_text()) return;
-  all.push_back(in_bf16(row("ms a step, one process"), one, *data, c, own, threads));
+  out.add(in_bf16(row("ms a step, one process"), one, *data, c, own, threads));
 }
 
 }  // namespace
@@ -293,17 +294,17 @@ std::vector<std::string> bench_model_names() {
   return names;
 }
 
-std::vector<measurement> bench_models(const models_case& c) {
+void bench_models(const models_case& c, bench_sink& out) {
   optimizers::use_one_blas_thread();
   const std::size_t threads = c.threads > 0 ? c.threads : optimizers::usable_cores();
   std::unique_ptr<peer> other;
   if (!c.beside.empty()) other = std::make_unique<peer>(c.beside);
-  std::vector<measurement> all;
+  std::vector<bench_step> steps;
   for (const auto& one : subjects()) {
     if (!c.models.empty() && std::ranges::find(c.models, one.name) == c.models.end()) continue;
-    measure_model(one, c, threads, other.get(), all);
+    steps.push_back({one.name, [&] { measure_model(one, c, threads, other.get(), out); }});
   }
-  return all;
+  out.run(steps);
 }
 
 }  // namespace starling::deploy

@@ -34,44 +34,50 @@ std::string counted_by(const std::filesystem::path& image) {
   return lines;
 }
 
-}  // namespace
-
-std::vector<measurement> bench_firmware(const firmware_case& c) {
-  const auto folder =
-      find_image(c.images, "mps2-an500", "bench", "--images").parent_path().parent_path();
-  std::vector<measurement> all;
-  for (const std::string board :
-       {"mps2-an500", "mps2-an386", "mps2-an385", "stm32f405", "stm32h743", "rv32imc"}) {
-    const bool mps2 = board.starts_with("mps2");
-    if (!mps2 && !exists(folder / board)) continue;  // only the MPS2 boards are required
-    std::string figure;
-    double value = 0;
-    const auto add = [&](const char* image, const char* unit) -> measurement& {
-      return all.emplace_back(measurement{
-          "firmware",
-          {{"board", json_text(board)}, {"image", json_text(image)}, {"figure", json_text(figure)}},
-          unit,
-          {value},
-          "",
-          0});
-    };
-    std::vector images{"embedded_min", "embedded_alloc"};
-    if (mps2) images.insert(images.begin(), {"codec", "link"});
-    for (const char* image : images) {
-      std::ifstream sizes(find_image(c.images, board, image, "--images").replace_extension("txt"));
-      while (sizes >> figure >> value)
-        add(image, figure.ends_with("symbols") ? "symbols" : "bytes");
-    }
-    if (board.starts_with("stm32")) continue;  // the MPS2 boards have the same processors
-    std::istringstream counts(counted_by(find_image(c.images, board, "bench", "--images")));
-    while (counts >> figure >> value) {
-      auto& row = add("bench", "instructions");
-      if (!mps2) continue;
+void measure_board(const firmware_case& c, const std::string& board, bench_sink& out) {
+  const bool mps2 = board.starts_with("mps2");
+  std::string figure;
+  double value = 0;
+  const auto row_of = [&](const char* image, const char* unit) {
+    return measurement{
+        "firmware",
+        {{"board", json_text(board)}, {"image", json_text(image)}, {"figure", json_text(figure)}},
+        unit,
+        {value},
+        "",
+        0};
+  };
+  std::vector images{"embedded_min", "embedded_alloc"};
+  if (mps2) images.insert(images.begin(), {"codec", "link"});
+  for (const char* image : images) {
+    std::ifstream sizes(find_image(c.images, board, image, "--images").replace_extension("txt"));
+    while (sizes >> figure >> value)
+      out.add(row_of(image, figure.ends_with("symbols") ? "symbols" : "bytes"));
+  }
+  if (board.starts_with("stm32")) return;  // the MPS2 boards have the same processors
+  std::istringstream counts(counted_by(find_image(c.images, board, "bench", "--images")));
+  while (counts >> figure >> value) {
+    auto row = row_of("bench", "instructions");
+    if (mps2) {
       row.limit_what = "computed, not timed: µs at 480 MHz and one a cycle";
       row.limit_value = value / 480;
     }
+    out.add(row);
   }
-  return all;
+}
+
+}  // namespace
+
+void bench_firmware(const firmware_case& c, bench_sink& out) {
+  const auto folder =
+      find_image(c.images, "mps2-an500", "bench", "--images").parent_path().parent_path();
+  std::vector<bench_step> steps;
+  for (const std::string board :
+       {"mps2-an500", "mps2-an386", "mps2-an385", "stm32f405", "stm32h743", "rv32imc"}) {
+    if (board.starts_with("mps2") || exists(folder / board))  // only the MPS2 boards are required
+      steps.push_back({board, [&, board] { measure_board(c, board, out); }});
+  }
+  out.run(steps);
 }
 
 }  // namespace starling::deploy

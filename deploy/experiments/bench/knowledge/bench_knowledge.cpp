@@ -43,7 +43,7 @@ measurement knowledge_row(const std::string& what, std::string unit,
   return row;
 }
 
-std::vector<measurement> bench_knowledge(const knowledge_case& c) {
+void bench_knowledge(const knowledge_case& c, bench_sink& out) {
   std::vector<knowledge_group> chosen;
   for (const auto& group : knowledge_group_table) {
     const bool is_named = std::ranges::count(c.groups, group.name) > 0;
@@ -57,12 +57,11 @@ std::vector<measurement> bench_knowledge(const knowledge_case& c) {
     }
   }
   peer_libraries peers(c.beside);
-  std::vector<measurement> all;
-  for (const auto& group : chosen) {
-    const auto rows = group.measure(c, peers);
-    all.insert(all.end(), rows.begin(), rows.end());
-  }
-  return all;
+  std::vector<bench_step> steps;
+  steps.reserve(chosen.size());
+  for (const auto& group : chosen)
+    steps.push_back({group.name, [&] { out.add_all(group.measure(c, peers)); }});
+  out.run(steps);
 }
 
 void register_agent_benchmarks(command_registry& into) {

@@ -25,6 +25,6 @@ inline std::vector<std::string> bench_knowledge_groups() {
   return {"search", "tiers", "embed", "merge", "converge", "sync"};
 }
 /// Throws: invalid_swarm if an input is missing or unreadable.
-std::vector<measurement> bench_knowledge(const knowledge_case& c);
+void bench_knowledge(const knowledge_case& c, bench_sink& out);
 
 }  // namespace starling::deploy

@@ -93,9 +93,10 @@ std::map<std::string, double> fleet_with_own_policies(const swarm_options& optio
   return optimizers::evaluate_fleet(choose, fleet, seed).as_metrics();
 }
 
-void add_fleet_rows(std::size_t seeds, std::vector<measurement>& rows) {
-  const auto measure_fleet = [&](const char* what, const swarm_options& options,
-                                 const auto& train) {
+template <class Train>
+bench_step fleet_step(const char* what, const swarm_options& options, Train train,
+                      std::size_t seeds, bench_sink& out) {
+  const auto measure = [=, &out] {
     auto collisions = reinforcement_row("fleet", what, "% of trips collide");
     auto arrivals = reinforcement_row("fleet", what, "arrivals");
     auto returns = reinforcement_row("fleet", what, "mean return");
@@ -105,7 +106,14 @@ void add_fleet_rows(std::size_t seeds, std::vector<measurement>& rows) {
       arrivals.values.push_back(metrics.at("arrivals"));
       returns.values.push_back(metrics.at("return"));
     }
-    rows.insert(rows.end(), {collisions, arrivals, returns});
+    out.add_all({collisions, arrivals, returns});
+  };
+  return {std::string("fleet, ") + what, measure};
+}
+
+void add_fleet_steps(std::size_t seeds, bench_sink& out, std::vector<bench_step>& steps) {
+  const auto measure_fleet = [&](const char* what, const swarm_options& options, auto train) {
+    steps.push_back(fleet_step(what, options, train, seeds, out));
   };
   const auto file = read_swarm_text(find_preset("robots/fleet").value().text, "fleet.yaml", "");
   if (!file) throw std::logic_error("the fleet's preset cannot be read");
@@ -121,6 +129,12 @@ void add_fleet_rows(std::size_t seeds, std::vector<measurement>& rows) {
   measure_fleet("three Byzantine, multi_krum", options, fleet_with_one_policy);
 }
 
+std::string name_of_learner(const strategy::reinforcement& learner) {
+  swarm_options options;
+  std::visit([&options](const auto& how) { options.strategy = how; }, learner);
+  return find_key("strategy.kind")->write(options).value();
+}
+
 measurement grid_success(std::size_t seeds, const strategy::reinforcement& learner) {
   constexpr std::size_t steps_per_node = 10'240;
   swarm_options options;
@@ -134,8 +148,8 @@ measurement grid_success(std::size_t seeds, const strategy::reinforcement& learn
       },
       learner);
   const auto task = actors::policy_task_of(options, {});
-  auto row = reinforcement_row("grid", find_key("strategy.kind")->write(options).value(),
-                               "% of episodes arrive within 16 steps");
+  auto row =
+      reinforcement_row("grid", name_of_learner(learner), "% of episodes arrive within 16 steps");
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     const auto trained = run_with_seed(options, seed).model;
     const auto score =
@@ -148,19 +162,22 @@ measurement grid_success(std::size_t seeds, const strategy::reinforcement& learn
 
 }  // namespace
 
-std::vector<measurement> bench_reinforcement(const reinforcement_case& c) {
+void bench_reinforcement(const reinforcement_case& c, bench_sink& out) {
   const auto chosen = [&c](const char* group) {
     return c.groups.empty() || std::ranges::find(c.groups, group) != c.groups.end();
   };
   peer_libraries peer(c.beside);
-  std::vector<measurement> rows;
-  if (chosen("speed")) rows.push_back(ppo_speed(c.seeds, peer));
-  if (chosen("solve")) rows.push_back(ppo_steps_to_solve(c.seeds, peer));
-  if (chosen("fleet")) add_fleet_rows(c.seeds, rows);
+  std::vector<bench_step> steps;
+  if (chosen("speed")) steps.push_back({"speed", [&] { out.add(ppo_speed(c.seeds, peer)); }});
+  if (chosen("solve"))
+    steps.push_back({"solve", [&] { out.add(ppo_steps_to_solve(c.seeds, peer)); }});
+  if (chosen("fleet")) add_fleet_steps(c.seeds, out, steps);
   for (std::size_t i = 0; chosen("grid") && i < std::variant_size_v<strategy::reinforcement>; ++i) {
-    rows.push_back(grid_success(c.seeds, alternative_at<strategy::reinforcement>(i)));
+    const auto learner = alternative_at<strategy::reinforcement>(i);
+    steps.push_back({"grid, " + name_of_learner(learner),
+                     [&, learner] { out.add(grid_success(c.seeds, learner)); }});
   }
-  return rows;
+  out.run(steps);
 }
 
 }  // namespace starling::deploy

@@ -14,6 +14,6 @@ struct reinforcement_case {
 };
 
 /// Every case is a whole run of a swarm, on one thread, with the seeds 1, 2 and so on.
-std::vector<measurement> bench_reinforcement(const reinforcement_case& c);
+void bench_reinforcement(const reinforcement_case& c, bench_sink& out);
 
 }  // namespace starling::deploy

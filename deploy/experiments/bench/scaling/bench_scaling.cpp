@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -74,48 +75,57 @@ double estimate_member_bytes(const scaling_case& c, std::size_t members) {
   return static_cast<double>(host.peak() - host.program - host.data);
 }
 
+void add_perceptron_rows(const scaling_case& c, std::size_t members, const member_cost& alone,
+                         bench_sink& out) {
+  constexpr double mebibyte = 1 << 20;
+  const auto cost = members == 1 ? alone : measure_member(c, members);
+  const auto n = static_cast<double>(members);
+  const double model = cost.model_bytes / mebibyte;
+  const auto add = [&](const char* basis, const char* unit, double value, const char* limit_what,
+                       double limit) {
+    out.add({"scaling",
+             {{"members", std::to_string(members)}, {"basis", json_text(basis)}},
+             unit,
+             {value},
+             limit_what,
+             limit});
+  };
+  const char* const timing = members == 1 ? "measured" : "simulated";
+  add("measured", "ms of CPU per member and round", 1e3 * cost.cpu_seconds,
+      "one member's, divided by the members", 1e3 * alone.cpu_seconds / n);
+  add(timing, "ms per round, with a core and a link for each member", 1e3 * cost.round_seconds(),
+      "the CPU time alone", 1e3 * cost.cpu_seconds);
+  add(timing, "times as fast as one member", alone.round_seconds() / cost.round_seconds(),
+      "computed: the members", n);
+  add("measured", "MiB sent per member and round", cost.sent_bytes / mebibyte,
+      "computed: an all-reduce", 2 * (n - 1) / n * model);
+  add("measured", "MiB of server optimizer state per member", cost.server_state_bytes / mebibyte,
+      "computed: two moments, divided by the members", 2 * model / n);
+  add("estimated", "MiB per member as a host, without program, buffers and data",
+      estimate_member_bytes(c, members) / mebibyte, "computed: a model, an update and the moments",
+      (2 + 2 / n) * model);
+}
+
 }  // namespace
 
-std::vector<measurement> bench_scaling(const scaling_case& c) {
-  if (!c.perceptron) return bench_split(c);
+void bench_scaling(const scaling_case& c, bench_sink& out) {
+  if (c.width % 64 != 0)
+    throw invalid_swarm("--width", std::to_string(c.width) + " is not a multiple of 64");
   for (const std::size_t members : c.members) {
-    if (members > 0 && c.batch % members == 0) continue;
+    if (!c.perceptron || (members > 0 && c.batch % members == 0)) continue;
     throw invalid_swarm("--members", std::to_string(members) + " does not divide --batch, " +
                                          std::to_string(c.batch));
   }
-  constexpr double mebibyte = 1 << 20;
-  const auto alone = measure_member(c, 1);
-  std::vector<measurement> all;
-  for (const std::size_t members : c.members) {
-    const auto cost = members == 1 ? alone : measure_member(c, members);
-    const auto n = static_cast<double>(members);
-    const double model = cost.model_bytes / mebibyte;
-    const auto add = [&](const char* basis, const char* unit, double value, const char* limit_what,
-                         double limit) {
-      all.push_back({"scaling",
-                     {{"members", std::to_string(members)}, {"basis", json_text(basis)}},
-                     unit,
-                     {value},
-                     limit_what,
-                     limit});
-    };
-    const char* const timing = members == 1 ? "measured" : "simulated";
-    add("measured", "ms of CPU per member and round", 1e3 * cost.cpu_seconds,
-        "one member's, divided by the members", 1e3 * alone.cpu_seconds / n);
-    add(timing, "ms per round, with a core and a link for each member", 1e3 * cost.round_seconds(),
-        "the CPU time alone", 1e3 * cost.cpu_seconds);
-    add(timing, "times as fast as one member", alone.round_seconds() / cost.round_seconds(),
-        "computed: the members", n);
-    add("measured", "MiB sent per member and round", cost.sent_bytes / mebibyte,
-        "computed: an all-reduce", 2 * (n - 1) / n * model);
-    add("measured", "MiB of server optimizer state per member", cost.server_state_bytes / mebibyte,
-        "computed: two moments, divided by the members", 2 * model / n);
-    add("estimated", "MiB per member as a host, without program, buffers and data",
-        estimate_member_bytes(c, members) / mebibyte,
-        "computed: a model, an update and the moments", (2 + 2 / n) * model);
+  std::optional<member_cost> alone;
+  std::vector<bench_step> steps;
+  for (const std::size_t members : c.perceptron ? c.members : std::vector<std::size_t>()) {
+    steps.push_back({"MLP, " + std::to_string(members) + " members", [&, members] {
+                       if (!alone) alone = measure_member(c, 1);
+                       add_perceptron_rows(c, members, *alone, out);
+                     }});
   }
-  std::ranges::move(bench_split(c), std::back_inserter(all));
-  return all;
+  out.run(steps);
+  if (!c.groups.empty()) bench_split(c, out);
 }
 
 }  // namespace starling::deploy

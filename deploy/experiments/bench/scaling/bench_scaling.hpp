@@ -28,9 +28,9 @@ struct scaling_case {
 /// memory. The parameter `basis` is "measured", "simulated" or "estimated".
 ///
 /// Throws: invalid_swarm where a number of members does not divide the batch.
-std::vector<measurement> bench_scaling(const scaling_case& c);
+void bench_scaling(const scaling_case& c, bench_sink& out);
 
 /// The transformer's share of that. "cores" and "memory" start this program again.
-std::vector<measurement> bench_split(const scaling_case& c);
+void bench_split(const scaling_case& c, bench_sink& out);
 
 }  // namespace starling::deploy

@@ -1,5 +1,6 @@
 #include <fstream>
 #include <future>
+#include <optional>
 #include <thread>
 
 #include "actors/split/cut_choice.hpp"
@@ -46,16 +47,26 @@ std::vector<std::string> run_together(std::vector<command_words> commands) {
 
 class split_bench {
  public:
-  explicit split_bench(const scaling_case& c) : c_(c) {}
+  split_bench(const scaling_case& c, bench_sink& out) : c_(c), out_(out) {}
 
-  std::vector<measurement> run() {
+  void run() {
     const auto has = [this](const char* group) { return std::ranges::count(c_.groups, group) > 0; };
-    if (has("cores")) two_cores();
-    if (!has("speed") && !has("memory")) return all_;
-    times_ = measure_stages(swarm(2, 1));
-    if (has("speed")) speed();
-    if (has("memory")) memory();
-    return all_;
+    std::vector<bench_step> steps;
+    if (has("cores")) steps.push_back({"cores", [this] { two_cores(); }});
+    const auto add_sizes = [&](const std::string& group,
+                               void (split_bench::*measure)(std::size_t)) {
+      const auto add_size = [&](std::size_t members) {
+        steps.push_back({group + ", " + std::to_string(members) + " members",
+                         [this, measure, members] { (this->*measure)(members); }});
+      };
+      add_size(1);
+      for (const auto members : c_.members) {
+        if (members > 1) add_size(members);
+      }
+    };
+    if (has("speed")) add_sizes("speed", &split_bench::speed);
+    if (has("memory")) add_sizes("memory", &split_bench::memory);
+    out_.run(steps);
   }
 
  private:
@@ -103,7 +114,7 @@ class split_bench {
 
   void add(std::size_t members, const char* basis, const std::vector<std::size_t>& cut,
            const char* unit, double value, const char* limit_what, double limit) {
-    all_.push_back({"scaling",
+    measurement row{"scaling",
                     {{"model", json_text("transformer")},
                      {"width", std::to_string(c_.width)},
                      {"members", std::to_string(members)},
@@ -111,37 +122,41 @@ class split_bench {
                     unit,
                     {value},
                     limit_what,
-                    limit});
-    if (!cut.empty())
-      all_.back().parameters.emplace_back("blocks", '[' + actors::cut_text(cut) + ']');
+                    limit};
+    if (!cut.empty()) row.parameters.emplace_back("blocks", '[' + actors::cut_text(cut) + ']');
+    out_.add(row);
   }
 
-  void speed() {
+  const measured_stages& times() {
+    if (!times_) times_ = measure_stages(swarm(2, 1));
+    return *times_;
+  }
+
+  void speed(std::size_t members) {
     const auto in_ms = [](const actors::stage_times& of) {
       return std::chrono::duration<double, std::milli>(of.forward + of.backward).count();
     };
-    add(1, "measured", {}, "ms for one block and micro-batch", in_ms(times_.block),
-        "the same for the embedding and the output layer", in_ms(times_.ends));
-    for (const auto members : c_.members) {
-      if (members == 1) continue;
-      const auto pipelines = members / parts_for(members);
-      const auto batch = (c_.micro_batches + pipelines - 1) / pipelines;
-      auto o = swarm(members, batch);
-      o.emulate.bandwidth_bits_per_second = c_.megabits_per_second * 1'000'000;
-      o.emulate.latency = std::chrono::microseconds(c_.latency_microseconds);
-      const double alone = unsplit_seconds(times_, batch * pipelines);
-      const auto n = static_cast<double>(members);
-      const auto even = simulate_round(o, times_);
-      add(members, "simulated", even.cut, "times as fast as one node", alone / even.seconds,
-          "computed: the nodes", n);
-      if (pipelines > 1) continue;
-      simulated_round worst;
-      for (std::size_t part = 0; part < members; ++part)
-        worst =
-            std::ranges::max(worst, simulate_round(o, times_, part), {}, &simulated_round::seconds);
-      add(members, "simulated", worst.cut, "times as fast with any one node at half speed",
-          alone / worst.seconds, "computed: the sum of the speeds", n - 0.5);
+    if (members == 1) {
+      return add(1, "measured", {}, "ms for one block and micro-batch", in_ms(times().block),
+                 "the same for the embedding and the output layer", in_ms(times().ends));
     }
+    const auto pipelines = members / parts_for(members);
+    const auto batch = (c_.micro_batches + pipelines - 1) / pipelines;
+    auto o = swarm(members, batch);
+    o.emulate.bandwidth_bits_per_second = c_.megabits_per_second * 1'000'000;
+    o.emulate.latency = std::chrono::microseconds(c_.latency_microseconds);
+    const double alone = unsplit_seconds(times(), batch * pipelines);
+    const auto n = static_cast<double>(members);
+    const auto even = simulate_round(o, times());
+    add(members, "simulated", even.cut, "times as fast as one node", alone / even.seconds,
+        "computed: the nodes", n);
+    if (pipelines > 1) return;
+    simulated_round worst;
+    for (std::size_t part = 0; part < members; ++part)
+      worst =
+          std::ranges::max(worst, simulate_round(o, times(), part), {}, &simulated_round::seconds);
+    add(members, "simulated", worst.cut, "times as fast with any one node at half speed",
+        alone / worst.seconds, "computed: the sum of the speeds", n - 0.5);
   }
 
   void two_cores() {
@@ -169,56 +184,59 @@ class split_bench {
         batch / predicted.seconds, "the measured figure", together);
   }
 
-  /// A process reaches its peak with far fewer micro-batches than a step may have.
-  void memory() {
-    const auto peak_of = [](const std::vector<run_result>& all) {
-      return static_cast<double>(
-          std::ranges::max(all, {}, &run_result::peak_rss_bytes).peak_rss_bytes);
-    };
-    const auto& model = times_.model;
+  static double peak_of(const std::vector<run_result>& all) {
+    return static_cast<double>(
+        std::ranges::max(all, {}, &run_result::peak_rss_bytes).peak_rss_bytes);
+  }
+
+  void memory_alone() {
+    const auto& model = times().model;
     const auto model_bytes = static_cast<double>(
         sizeof(float) * (model.blocks * model.block.parameters + model.ends.parameters));
     auto whole = swarm(1, 2);
     whole.checkpoint = {1, path("checkpoint")};
-    const double alone = peak_of(run_swarm(whole, {{"--threads=2"}}));
-    add(1, "measured", {}, "MiB at the peak, with two threads and checkpoints", alone / (1 << 20),
-        "computed: one copy of the model", model_bytes / (1 << 20));
-    for (const auto members : c_.members) {
-      if (members == 1) continue;
-      auto o = swarm(members, std::min(c_.micro_batches, 2 * parts_for(members)));
-      o.split.blocks =
-          simulate_round(o, times_).cut;  // hosts that share cores cannot time themselves
-      o.checkpoint.every = 1;
-      o.hosts.start_within = o.hosts.finish_within = o.hosts.return_within = o.hosts.silence_max =
-          std::chrono::minutes(10);
-      std::vector<command_words> hosts;
-      for (std::size_t i = 0; i < members; ++i) {
-        const auto name = "host-" + std::to_string(members) + '-' + std::to_string(i);
-        const auto peer =
-            run_together({{"keygen", "--force", "-o", path(name)}}).front().substr(0, 64);
-        o.hosts.list.push_back(
-            {.name = name, .address = "127.0.0.1:" + std::to_string(free_port()), .peer = peer});
-        hosts.push_back({"--as", name, "--key", path(name), "--threads=1", "--set",
-                         "checkpoint.path=" + path(name + ".checkpoint")});
-      }
-      add(members, "measured", *o.split.blocks, "% of one node's peak memory at the largest host",
-          100 * peak_of(run_swarm(o, hosts)) / alone, "computed: equal parts",
-          100 / static_cast<double>(o.split.parts));
+    peak_alone_ = peak_of(run_swarm(whole, {{"--threads=2"}}));
+    add(1, "measured", {}, "MiB at the peak, with two threads and checkpoints",
+        *peak_alone_ / (1 << 20), "computed: one copy of the model", model_bytes / (1 << 20));
+  }
+
+  /// A process reaches its peak with far fewer micro-batches than a step may have.
+  void memory(std::size_t members) {
+    if (members == 1) return memory_alone();
+    if (!peak_alone_) throw std::runtime_error("it needs the peak of one node, which has failed");
+    const double alone = *peak_alone_;
+    auto o = swarm(members, std::min(c_.micro_batches, 2 * parts_for(members)));
+    // Hosts that share cores cannot time themselves.
+    o.split.blocks = simulate_round(o, times()).cut;
+    o.checkpoint.every = 1;
+    o.hosts.start_within = o.hosts.finish_within = o.hosts.return_within = o.hosts.silence_max =
+        std::chrono::minutes(10);
+    std::vector<command_words> hosts;
+    for (std::size_t i = 0; i < members; ++i) {
+      const auto name = "host-" + std::to_string(members) + '-' + std::to_string(i);
+      const auto peer =
+          run_together({{"keygen", "--force", "-o", path(name)}}).front().substr(0, 64);
+      o.hosts.list.push_back(
+          {.name = name, .address = "127.0.0.1:" + std::to_string(free_port()), .peer = peer});
+      hosts.push_back({"--as", name, "--key", path(name), "--threads=1", "--set",
+                       "checkpoint.path=" + path(name + ".checkpoint")});
     }
+    add(members, "measured", *o.split.blocks, "% of one node's peak memory at the largest host",
+        100 * peak_of(run_swarm(o, hosts)) / alone, "computed: equal parts",
+        100 / static_cast<double>(o.split.parts));
   }
 
   const scaling_case& c_;
+  bench_sink& out_;
   actors::passing_folder folder_;
-  measured_stages times_;
-  std::vector<measurement> all_;
+  std::optional<measured_stages> times_;
+  std::optional<double> peak_alone_;
 };
 
 }  // namespace
 
-std::vector<measurement> bench_split(const scaling_case& c) {
-  if (c.width % 64 != 0)
-    throw invalid_swarm("--width", std::to_string(c.width) + " is not a multiple of 64");
-  return c.groups.empty() ? std::vector<measurement>() : split_bench(c).run();
+void bench_split(const scaling_case& c, bench_sink& out) {
+  split_bench(c, out).run();
 }
 
 }  // namespace starling::deploy
