@@ -207,6 +207,21 @@ void draw_trade_offs(scenario& drawn) {
     o.aggregation.threat = threat::backdoor;
 }
 
+/// Work and links that outlast the default deadline, which waits for them.
+void draw_emulated_delays(scenario& drawn) {
+  auto& o = drawn.options;
+  messages::random_source random(messages::substream(drawn.seed, "emulated delays"));
+  if (random.below(12) != 0 || !o.radio.agents.empty()) return;
+  drawn.features.emplace_back("emulated_delays");
+  o.rounds.deadline = round_options{}.deadline;
+  o.rounds.deadline_given = false;
+  o.rounds.wait_for_emulation = true;
+  o.faults.work = std::chrono::milliseconds(1 + random.below(drawn.on_hosts() ? 1'500 : 9'000));
+  if (random.below(2) == 0) o.emulate.latency = std::chrono::milliseconds(random.below(4'000));
+  if (!drawn.on_hosts() && random.below(2) == 0)
+    o.emulate.bandwidth_bits_per_second = std::uint64_t{500} << random.below(6);
+}
+
 /// Throws: invalid_swarm, as `starling run --virtual-time` or `starling node` would.
 void check_scenario(const scenario& drawn, const settings_reader& reader) {
   const plug_ins none;
@@ -265,6 +280,7 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   draw_fault_schedule(drawn, random);
   if (theme.on_hosts) draw_deployment(drawn, random);
   draw_trade_offs(drawn);
+  draw_emulated_delays(drawn);
   // A round of an asynchronous star has one update, and the task needs as many as in other swarms.
   auto& rounds = drawn.options.rounds;
   if (theme.protocol == &easy_task_feature && drawn.topology == "star" &&

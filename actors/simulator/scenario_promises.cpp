@@ -13,8 +13,10 @@ bool has_timely_links(const scenario& drawn) {
 
   const auto& links = o.emulate;
   const auto work = o.faults.work * (o.faults.slow > 0 ? o.faults.slow_factor : 1.0);
+  const bool in_time = o.rounds.wait_for_emulation.value_or(false) ||
+                       work + 8 * (links.latency + links.jitter) < o.rounds.deadline;
   return links.loss == 0 && links.partitions.empty() && o.faults.absent == 0 &&
-         o.faults.absences.empty() && work + 8 * (links.latency + links.jitter) < o.rounds.deadline;
+         o.faults.absences.empty() && in_time;
 }
 
 /// The hosts without faults, if they have the root, a quorum and a majority.

@@ -142,14 +142,18 @@ void part_holder::copy_presence(time_point now) {
     for (std::size_t i = 0; i < mesh_->options.nodes; ++i)
       mesh_->presence->set_gone(i, i != of_->pipeline && is_pipeline_broken(*swarm_, i));
   }
-  if (!mesh_->work) return;
-  constexpr messages::duration moment = std::chrono::microseconds(1);
-  mesh_->work->advance_to(now - swarm_->start);
-  if (any_working(*swarm_)) mesh_->work->note_transfer({}, 0, moment);
-  const auto parts = static_cast<std::uint32_t>(swarm_->options.split.parts);
-  for (std::uint32_t i = 0; i < swarm_->options.nodes; ++i) {
-    if (swarm_->work->working({i})) mesh_->work->assume_working({i / parts}, moment);
-  }
+  const auto copy_work = [&](const work_tracker& of_stages, work_tracker& of_pipelines) {
+    constexpr messages::duration moment = std::chrono::microseconds(1);
+    const auto parts = static_cast<std::uint32_t>(swarm_->options.split.parts);
+    const auto stages = static_cast<std::uint32_t>(swarm_->options.nodes);
+    of_pipelines.advance_to(now - swarm_->start);
+    // The number after the last stands for any.
+    for (std::uint32_t i = 0; i <= stages; ++i) {
+      if (of_stages.working({i})) of_pipelines.assume_working({i / parts}, moment);
+    }
+  };
+  if (mesh_->work) copy_work(*swarm_->work, *mesh_->work);
+  if (mesh_->emulated_work) copy_work(*swarm_->emulated_work, *mesh_->emulated_work);
 }
 
 void part_holder::carry_out(effects& done, effects& out) {

@@ -166,6 +166,7 @@ plan plan_of_holders(const plan& swarm, const plug_ins& own, std::size_t pipelin
     mesh.presence = std::make_shared<host_presence>(count);
   }
   if (swarm.work) mesh.work = std::make_shared<work_tracker>(count, true);
+  if (swarm.emulated_work) mesh.emulated_work = std::make_shared<work_tracker>(count);
   add_server_step(out, own);
   if (count > 1 && (swarm.home || mesh.options.exchange.shards == shard_mode::on))
     add_shard_owners(mesh, own);

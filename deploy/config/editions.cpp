@@ -57,6 +57,11 @@ bool needs_wide_statistics(const swarm_options& o, swarm_use use) {
          !o.script.enabled() && may_have_running_statistics(o);
 }
 
+bool has_emulated_delays(const swarm_options& o, swarm_use use) {
+  return use.has_rounds && !o.program.enabled() && o.rounds.has_default_deadline() &&
+         (o.emulates_delays() || use.own_links);
+}
+
 struct edition_entry {
   unsigned since;
   const char* path;
@@ -77,6 +82,8 @@ constexpr std::array edition_entries{
     edition_entry{2, "hosts.through_root", "true", is_large_plain_star,
                   "In a star of more than 32 hosts, without backup roots, guests, gateways, a "
                   "membership or `population.move`"},
+    edition_entry{2, "rounds.wait_for_emulation", "true", has_emulated_delays,
+                  "Without `rounds.deadline`, if work or links have emulated delays"},
     edition_entry{2, "secure_aggregation.wide_statistics", "true", needs_wide_statistics,
                   "With secure aggregation between hosts, without privacy, if the model has batch "
                   "normalisation or may be the user's own"},

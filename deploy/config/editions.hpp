@@ -19,6 +19,7 @@ struct swarm_use {
   bool searches = false;
   bool has_rounds = true;  ///< False for a federated program, and for nodes that only answer calls.
   bool own_topology = false;
+  bool own_links = false;
 };
 
 /// Gives the edition's values to the keys that the user has not set, and withdraws those of an

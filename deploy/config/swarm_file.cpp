@@ -322,7 +322,7 @@ std::vector<const key*> keys_to_write(const swarm_options& options) {
   const bool waits =
       (std::holds_alternative<strategy::process>(options.strategy) || options.script.enabled() ||
        options.split.enabled() || strategy::as<strategy::reinforcement>(options.strategy)) &&
-      !options.rounds.deadline_given && options.rounds.deadline == round_options{}.deadline;
+      options.rounds.has_default_deadline();
   for (const key& one : keys()) {
     const bool is_unused = one.section == "script"   ? !options.script.enabled()
                            : one.section == "split"  ? !options.split.enabled()
@@ -340,8 +340,7 @@ bool is_better_unset(const key& one, const swarm_options& options) {
     const auto* clipping = std::get_if<rule::centered_clipping>(&options.aggregation.rule);
     return clipping != nullptr && clipping->has_default_values() && clipping->states_radius();
   }
-  if (one.path == "rounds.deadline")
-    return !rounds.deadline_given && rounds.deadline == round_options{}.deadline;
+  if (one.path == "rounds.deadline") return rounds.has_default_deadline();
   if (one.path == "strategy.local_steps")
     return options.script.enabled() && !options.split.enabled() && !options.script.steps_given &&
            holds_default(one, options);

@@ -268,11 +268,13 @@ swarm_builder& swarm_builder::links(link::in_process value) & {
   deploy::mark_section_stated(options_, "links");
   options_.emulate = std::move(value.emulate);
   links_ = nullptr;
+  own_.has_links = false;
   return *this;
 }
 swarm_builder& swarm_builder::links(transports::link_factory own) & {
   deploy::mark_section_stated(options_, "links");
   links_ = std::move(own);
+  own_.has_links = links_ != nullptr;
   return *this;
 }
 swarm_builder& swarm_builder::rounds(round_options value) & {
@@ -349,7 +351,8 @@ swarm_builder swarm_builder::split(split_options value) && {
 swarm swarm_builder::build() const {
   deploy::check_bounds(options_);
   auto effective = options_;
-  deploy::apply_edition(effective, {.own_topology = own_.graph != nullptr});
+  deploy::apply_edition(effective,
+                        {.own_topology = own_.graph != nullptr, .own_links = own_.has_links});
   if (options_.program.enabled())
     return {std::move(effective), own_, links_};  // its run checks the rest
   // `train` and `minimise` may replace the task, so the swarm is checked with the default one.

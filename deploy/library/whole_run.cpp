@@ -119,7 +119,8 @@ bool searches(const swarm_options& options, const actors::plug_ins& own) {
 swarm_use use_of_swarm(const actors::plug_ins& own) {
   return {.searches = static_cast<bool>(own.objective),
           .has_rounds = !own.program,
-          .own_topology = own.graph != nullptr};
+          .own_topology = own.graph != nullptr,
+          .own_links = own.has_links};
 }
 
 swarm_options with_edition(swarm_options options, const actors::plug_ins& own) {

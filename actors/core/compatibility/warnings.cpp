@@ -142,6 +142,9 @@ void warn_of_exchange(warning_rows& rows) {
   rows.push_back({{"rounds.work_max"},
                   {"rounds.deadline", [](facts f) { return f.options.rounds.deadline_given; }},
                   "that deadline passes even while hosts work"});
+  rows.push_back({{"rounds.wait_for_emulation"},
+                  {"rounds.deadline", [](facts f) { return f.options.rounds.deadline_given; }},
+                  "that deadline passes even during emulated work and transfers"});
 }
 
 void warn_of_evaluation(warning_rows& rows) {

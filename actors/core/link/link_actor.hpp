@@ -8,6 +8,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/core/link/batches_actor.hpp"
+#include "actors/core/link/slow_transfers.hpp"
 #include "actors/core/plan/handles_actor.hpp"
 
 namespace starling::actors {
@@ -30,6 +31,8 @@ class link_actor : public batch_link_handle::base {
   void on_exit() override { wires_.reset(); }
   /// For a snapshot: the state of an emulated link. No other kind has one that can be saved.
   void exchange(archive& a);
+  /// For a snapshot, too.
+  slow_transfers& transfers() { return transfers_; }
 
  private:
   void carry(messages::letter& what);
@@ -46,6 +49,7 @@ class link_actor : public batch_link_handle::base {
   std::shared_ptr<const wiring> wires_;
   batch_queue<messages::letter>* batch_;
   std::map<messages::round_number, std::deque<messages::letter>> by_round_;
+  slow_transfers transfers_;
 };
 
 }  // namespace starling::actors

@@ -23,6 +23,7 @@ class pause_switch {
 
   /// Blocks while the run is paused.
   void wait();
+  [[nodiscard]] bool paused() const { return paused_; }
 
   /// Of all pauses that have ended. It does not count towards any deadline.
   [[nodiscard]] messages::duration total() const { return total_; }

@@ -246,6 +246,8 @@ struct plan {
   std::shared_ptr<class remote_worker> worker{};
   /// False in a run that release 0.3 or earlier has begun, which aggregates as it did then.
   bool revised_rules = true;
+  /// As `work`, for emulated work and transfers, also on virtual time.
+  std::shared_ptr<work_tracker> emulated_work{};
 
   /// The round that sends its own work despite `exchange.overlap`; 0: none.
   [[nodiscard]] messages::round_number flushed_round() const {

@@ -130,6 +130,7 @@ struct plug_ins {
   optimizers::strategy_factory lone_clients{};
   /// The stages, files and hosts of a split model; null: the library's own, in one process.
   std::shared_ptr<const struct split_inputs> split{};
+  bool has_links = false;  ///< The settings of the run have links of the program's own.
 };
 
 }  // namespace starling::actors

@@ -58,7 +58,12 @@ struct round_options {
   starling::monitor_mode monitor_mode = starling::monitor_mode::automatic;
   /// How long another host's reports that it is working may hold one round.
   std::chrono::microseconds work_max = std::chrono::hours(6);
+  /// The default deadline also waits for `faults.work` and for emulated links. Unset: it does not.
+  std::optional<bool> wait_for_emulation{};
 
+  [[nodiscard]] bool has_default_deadline() const {
+    return !deadline_given && deadline == round_options{}.deadline;
+  }
   [[nodiscard]] bool spares_silent_senders() const {
     return !quorum_given && quorum >= 1 && mode != round_mode::asynchronous;
   }
@@ -415,6 +420,12 @@ struct swarm_options {
   std::string data_name{};  ///< `data.name`: the sites' data set, in a file for a federation.
   split_options split{};
   edition_options edition{};
+
+  /// Whether emulated work or emulated links take time.
+  [[nodiscard]] bool emulates_delays() const {
+    return (faults.work + emulate.latency + emulate.jitter).count() > 0 ||
+           emulate.bandwidth_bits_per_second > 0;
+  }
 };
 
 }  // namespace starling

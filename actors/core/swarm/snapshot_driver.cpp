@@ -14,6 +14,7 @@
 #include "actors/core/adversary/conspiracy_actor.hpp"
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/external/external_members_driver.hpp"
+#include "actors/core/external/work_tracker.hpp"
 #include "actors/core/link/link_actor.hpp"
 #include "actors/core/node/member_actor.hpp"
 #include "actors/core/plan/plug_ins.hpp"
@@ -98,6 +99,17 @@ class snapshot_walk {
     }
     exchange_orphans();
     return started || !wires_.shared->resumed;
+  }
+
+  /// The last part of a snapshot, where deadlines wait for the emulation. The run that reads it may
+  /// not wait.
+  void exchange_emulation() {
+    const plan& run = *wires_.shared;
+    a_(*(run.emulated_work ? run.emulated_work
+                           : std::make_shared<work_tracker>(run.graph->nodes())));
+    for (auto* actor : actors_) {
+      if (auto* link = dynamic_cast<link_actor*>(actor)) a_(link->transfers());
+    }
   }
 
   /// Nothing where an actor or a message is none of a running swarm's.
@@ -253,6 +265,7 @@ std::optional<std::vector<std::byte>> take_snapshot(const virtual_swarm& swarm) 
   if (!messages) return std::nullopt;
   a(*messages);
   if (run.external) a(*run.external);
+  if (run.emulated_work) walk.exchange_emulation();
   return a.take();
 }
 
@@ -267,6 +280,7 @@ void restore_snapshot(const virtual_swarm& swarm, const checkpoint& from) {
   std::vector<pending_message> messages;
   a(messages);
   if (run.external && !a.complete()) a(*run.external);  // earlier versions end before it
+  if (a.has_more()) walk.exchange_emulation();
   if (a.complete()) walk.deliver(std::move(messages));
   if (!a.complete()) throw invalid_swarm("--resume", "its snapshot belongs to another swarm");
 }

@@ -10,6 +10,7 @@
 #include <caf/send.hpp>
 
 #include "actors/core/checkpoint/save_schedule.hpp"
+#include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
 
@@ -107,8 +108,10 @@ void virtual_run::run(const virtual_swarm& swarm, const std::future<run_result>&
     caf::anon_send(swarm.supervisor, start_swarm{});
   }
   const auto* interrupt = settings_->interrupt;
+  const plan& run = *swarm.wires->shared;
   for (std::size_t steps = 1; done.wait_for(std::chrono::seconds(0)) != std::future_status::ready;
        ++steps) {
+    if (run.emulated_work) run.emulated_work->advance_to(scheduler.clock().now() - run.start);
     // Without a job or a timer nothing can ever happen again.
     const bool stuck = !scheduler.try_run_once() && !scheduler.trigger_timeout();
     swarm.wires->failure->rethrow_if_any();  // a snapshot cannot hold an actor that has ended

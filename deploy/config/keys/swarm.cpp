@@ -94,6 +94,15 @@ key work_max_key() {
                   [](auto& o) { return &o.rounds.work_max; });
 }
 
+key wait_for_emulation_key() {
+  return make_key(
+      {"rounds.wait_for_emulation", set_by::request, hold::free, scope::training},
+      or_word(flag(), "auto", "auto, true, false"),
+      "Without `deadline`: a round waits for `faults.work` and for messages on emulated "
+      "links as it does for real training and transfers. `auto` is false in edition 1.",
+      [](auto& o) { return &o.rounds.wait_for_emulation; });
+}
+
 void add_round_closing(std::vector<key>& all) {
   all.push_back(make_key({"rounds.max", set_by::anybody, hold::free, scope::training},
                          whole<std::uint64_t>(1, count_max), "The maximum number of rounds.",
@@ -125,6 +134,7 @@ void add_round_closing(std::vector<key>& all) {
       "The number of consecutive missed deadlines after which the run fails for lack of a quorum.",
       [](auto& o) { return &o.rounds.deadlines_missed_max; }));
   all.push_back(work_max_key());
+  all.push_back(wait_for_emulation_key());
   all.push_back(
       make_key({"rounds.sample", set_by::anybody, hold::all_hosts, scope::training},
                real<double>({0, 1, true}),

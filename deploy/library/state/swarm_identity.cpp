@@ -62,6 +62,7 @@ std::string first_swarm_identity(const swarm_options& options) {
   what.hosts.return_within = hosts_options{}.return_within;
   what.hosts.through_root = what.exchange.send_ahead = false;
   what.rounds.work_max = round_options{}.work_max;
+  what.rounds.wait_for_emulation.reset();
   what.checkpoint = {};
   what.compliance = {};
   what.evaluation = {};

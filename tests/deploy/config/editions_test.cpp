@@ -50,6 +50,17 @@ TEST_CASE("editions: the second gives its values only where they suit the run") 
   CHECK_FALSE(wide("secure_aggregation.wide_statistics: auto").has_value());
 }
 
+TEST_CASE("editions: the second waits for emulated delays, unless a deadline is set") {
+  const auto waits = [](const std::string& text) {
+    return deploy::read_swarm_text(text, "", "/")->options.rounds.wait_for_emulation;
+  };
+  CHECK(waits(second + "faults.work: 1s") == true);
+  CHECK(waits(second + "links.emulate.bandwidth: 1kbit/s") == true);
+  CHECK(waits(second + "faults.work: 1s\nrounds.wait_for_emulation: false") == false);
+  CHECK_FALSE(waits(second + "faults.work: 1s\nrounds.deadline: 2s").has_value());
+  CHECK_FALSE(waits("faults.work: 1s").has_value());
+}
+
 TEST_CASE("editions: a stated default stays, also in the printed file") {
   const auto stated = on_hosts(second + "hosts: {agree_on_model: false, return_within: 1min}");
   CHECK(stated.edition.applied.empty());

@@ -6,6 +6,7 @@
 
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "actors/core/swarm/monitor/deadline_advice.hpp"
 #include "actors/core/swarm/monitor/update_verdicts.hpp"
 
 namespace starling::actors {
@@ -227,7 +228,8 @@ void progress::note_silent(const member_report& report, open_round* r) {
                  "round " + std::to_string(report.round.value) + " went on without " +
                      (is_node ? "node " : "all nodes below aggregator ") +
                      member_name(*plan_, sender) +
-                     ", which sent nothing; no round waits for it until it sends again");
+                     ", which sent nothing; no round waits for it until it sends again" +
+                     deadline_advice(*plan_, result_.rounds));
   }
 }
 

@@ -11,6 +11,7 @@
 #include "actors/core/plan/personal_history_driver.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/reports/split_run.hpp"
+#include "actors/core/swarm/monitor/deadline_advice.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 #include "messages/types/timer_table.hpp"
 
@@ -228,6 +229,7 @@ void progress::warn_of_shapes(const member_report& report) {
 run_result progress::own_result() const {
   run_result r = result_;
   r.stopped_by = stopped_by_.value_or(stop_reason::interrupted);
+  if (r.stopped_by == stop_reason::quorum_lost) r.detail += deadline_advice(*plan_, r.rounds);
   take_best(r);
   if (plan_->split) plan_->split->complete(*plan_, node_models_, {last_evaluated_}, r);
   const bool sees_nodes = !plan_->program && !plan_->root_elsewhere() && (tree() || !plan_->home);

@@ -1,0 +1,160 @@
+// The default deadline and emulated work and links: `rounds.wait_for_emulation`.
+
+#include <regex>
+
+#include "actors/core/checkpoint/save_schedule.hpp"
+#include "deploy/config/presets.hpp"
+#include "deploy/library/swarm_builder.hpp"
+#include "tests/simulation/pair_runs.hpp"
+
+using namespace pair_matrix;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr auto small_task =
+    "rounds: {max: 2}\nmodel: {kind: mlp, layers: [16, 4, 10]}\ndata: {samples: 120, side: 4}\n";
+constexpr std::array delays{"faults.work=1s; faults.slow=1", "links.emulate.bandwidth=400bit/s",
+                            "links.emulate.latency=9s"};
+
+swarm_options read_options(std::string_view text, const std::vector<std::string_view>& lists) {
+  std::vector<deploy::override_value> overrides;
+  const auto all = merge_settings(lists).value();
+  for (const auto& [key, value] : all) overrides.push_back({key, value, key});
+  auto file = deploy::read_swarm_text(text, "swarm.yaml", ".", overrides);
+  REQUIRE_MESSAGE(file, deploy::to_string(file.error()));
+  return file->options;
+}
+
+run_result run_small(const std::vector<std::string_view>& lists) {
+  std::vector<actors::checkpoint> none;
+  return run_plan(actors::prepare(read_options(small_task, lists)).run, none);
+}
+
+struct distant_link : transports::link {
+  void carry(const transports::passage& /*letter*/, messages::duration /*now*/,
+             std::vector<messages::duration>& arrivals) override {
+    arrivals = {20s};
+  }
+};
+
+/// Against the same run with a deadline that is long enough.
+void check_slowed(const pair_case& one) {
+  auto all = settings_of(one);
+  if (!all || !selected(one)) return;
+  INFO(name_of(one));
+  const auto plain = options_of(*all);
+  if (!plain) return;
+  (*all)["faults.work"] = "7s";
+  (*all)["links.emulate.latency"] = "3s";
+  (*all)["links.emulate.bandwidth"] = plain->split.enabled() ? "100kbit/s" : "1kbit/s";
+  (*all)["rounds.deadline"] = "1h";
+  auto run = run_settings(*all, false);
+  if (run.what != outcome::kind::ran || !run.result.succeeded()) return;
+  const auto patient = final_models(run.result);
+  run.options.rounds.deadline = round_options{}.deadline;
+  run.options.rounds.deadline_given = false;
+  run.options.rounds.wait_for_emulation = true;
+  run.options.checkpoint.every = checkpoint_every;
+  run.result = run_plan(actors::prepare(run.options, run.own).run, run.checkpoints);
+  CHECK_MESSAGE(run.result.succeeded(), run.result.detail);
+  if (!run.result.succeeded() || !run.options.radio.agents.empty()) return;
+  if (actors::in_lockstep(*plain)) CHECK(final_models(run.result) == patient);
+  REQUIRE_FALSE(run.checkpoints.empty());
+  CHECK(final_models(resumed(run, run.checkpoints.front())) == final_models(run.result));
+}
+
+}  // namespace
+
+TEST_CASE("emulated delays: edition 2 waits for them in every topology") {
+  for (const auto& topology : actors::swarm_topologies) {
+    const auto undelayed = run_small({topology.settings});
+    for (const std::string_view delay : delays) {
+      INFO(topology.name, ": ", delay);
+      const auto run = run_small({topology.settings, delay, "swarm.edition=2"});
+      CHECK(run.stopped_by == stop_reason::rounds_done);
+      CHECK(run.model_hash == undelayed.model_hash);
+      CHECK(run.virtual_seconds > 18);
+    }
+  }
+}
+
+TEST_CASE("emulated delays: a failure in edition 1 names a deadline that would do") {
+  const std::regex advice("set rounds.deadline: ([0-9]+s), .*swarm.edition: 2");
+  for (const auto& topology : actors::swarm_topologies) {
+    for (const std::string_view delay : {"faults.work=10s; faults.slow=1", delays[1], delays[2]}) {
+      INFO(topology.name, ": ", delay);
+      const auto run = run_small({topology.settings, delay});
+      CHECK(run.stopped_by == stop_reason::quorum_lost);
+      std::smatch found;
+      REQUIRE(std::regex_search(run.detail, found, advice));
+      CHECK(run_small({topology.settings, delay, "rounds.deadline=" + found.str(1)}).succeeded());
+    }
+  }
+}
+
+TEST_CASE("emulated delays: a silent node or a dead link still runs into the deadline") {
+  for (const std::string_view topology :
+       {"topology.kind=star", "topology.kind=mesh", "topology.kind=mesh; coordination.mode=vote"}) {
+    for (const std::string_view delay : delays) {
+      for (const std::string_view fault :
+           {"adversaries.count=2; adversaries.attack=drop", "links.emulate.loss=1"}) {
+        INFO(topology, "; ", delay, "; ", fault);
+        const auto run =
+            run_small({topology, delay, fault, "swarm.edition=2; swarm.nodes=4; rounds.quorum=1"});
+        CHECK(run.stopped_by == stop_reason::quorum_lost);
+        CHECK(run.virtual_seconds < 1'000);
+        CHECK(run.detail.find("rounds.deadline") == std::string::npos);
+      }
+    }
+  }
+}
+
+TEST_CASE("emulated delays: a deadline that is set passes in edition 2") {
+  const auto run =
+      run_small({"topology.kind=star; swarm.edition=2; rounds.deadline=2s", delays[0]});
+  CHECK(run.stopped_by == stop_reason::quorum_lost);
+  CHECK(run.detail.ends_with("take up to 10 s in a round, so set rounds.deadline: 40s"));
+}
+
+TEST_CASE("emulated delays: edition 2 waits for a program's own links") {
+  const auto run_in = [](unsigned edition) {
+    return swarm_builder()
+        .edition(edition)
+        .nodes(3)
+        .topology(topology::star{})
+        .rounds({.max = 2})
+        .links([](messages::node_id, std::size_t) { return std::make_unique<distant_link>(); })
+        .build()
+        .train(model::softmax{}, strategy::sgd{}, dataset::digits{.samples = 100})
+        .virtual_time()
+        .run();
+  };
+  CHECK(run_in(1).stopped_by == stop_reason::quorum_lost);
+  CHECK(run_in(2).stopped_by == stop_reason::rounds_done);
+}
+
+TEST_CASE("emulated delays: every preset without a deadline waits for them") {
+  for (const auto& preset : deploy::presets()) {
+    INFO(preset.name);
+    const auto rounds = read_options(preset.text, {"faults.work=1min"}).rounds;
+    CHECK(rounds.wait_for_emulation.value_or(false) == rounds.has_default_deadline());
+  }
+}
+
+TEST_CASE("emulated delays: a snapshot resumes whether or not the next run waits") {
+  outcome run{.options = read_options(
+                  small_task, {"swarm.edition=2; rounds.max=6; faults.work=300ms; faults.slow=1"})};
+  run.options.checkpoint.every = checkpoint_every;
+  run.result = run_plan(actors::prepare(run.options).run, run.checkpoints);
+  CHECK(resumed(run, run.checkpoints.at(0)).model_hash == run.result.model_hash);
+  run.options.rounds.wait_for_emulation = false;
+  CHECK(resumed(run, run.checkpoints.at(0)).model_hash == run.result.model_hash);
+}
+
+TEST_CASE("pairs: the default deadline waits for emulated delays with every feature" *
+          doctest::test_suite("slow")) {
+  for (const auto& topology : topologies) {
+    for (const auto& f : features) check_slowed({&topology, &f});
+  }
+}
