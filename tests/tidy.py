@@ -95,7 +95,7 @@ def area_of(path):
 def options_for(paths, known):
     """The options of these files together; a header has those of the nearest source file."""
     sources = [path for path in paths if path in known]
-    usual = (path for path, words in known.items() if "-std=c++17" not in words)
+    usual = (path for path, words in known.items() if "-std=c++20" in words)
     sources = sources or [min(usual, key=lambda path: -len(os.path.commonpath([path, paths[0]])))]
     options = list(known[sources[0]])
     for path in sources[1:]:

@@ -4,7 +4,7 @@
 #include <CLI/Formatter.hpp>
 
 #include "aggregation/secure/secure_session.hpp"
-#include "deploy/cli/flags/bench_output.hpp"
+#include "deploy/cli/bench_output.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/service_flags.hpp"

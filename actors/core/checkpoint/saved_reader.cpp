@@ -1,5 +1,6 @@
 #include "actors/core/checkpoint/saved_reader.hpp"
 
+#include "actors/core/plan/plug_ins.hpp"
 #include "optimizers/core/data/table_reader.hpp"
 
 namespace starling::actors {

@@ -4,6 +4,7 @@
 #include <limits>
 #include <sstream>
 
+#include "actors/core/plan/plug_ins.hpp"
 #include "aggregation/catalogue/rules.hpp"
 
 namespace starling::actors {

@@ -10,10 +10,10 @@
 #include <caf/detail/stringification_inspector.hpp>
 #include <caf/typed_actor.hpp>
 
+#include "actors/core/plan/first_failure_actor.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/reports/member_report.hpp"
 #include "actors/core/reports/whisper.hpp"
-#include "actors/core/supervisor/first_failure_actor.hpp"
 #include "messages/vocabulary/round_messages.hpp"
 #include "transports/link/link.hpp"
 

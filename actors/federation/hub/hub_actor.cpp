@@ -7,7 +7,7 @@
 #include <deque>
 #include <future>
 
-#include "actors/core/supervisor/first_failure_actor.hpp"
+#include "actors/core/plan/first_failure_actor.hpp"
 #include "actors/federation/hub/run_store_driver.hpp"
 #include "actors/federation/links/relay_table_driver.hpp"
 #include "actors/network/peer/interface/peer_ticket.hpp"

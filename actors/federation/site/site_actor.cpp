@@ -9,8 +9,8 @@
 #include <map>
 #include <system_error>
 
+#include "actors/core/plan/first_failure_actor.hpp"
 #include "actors/core/plan/worker_pool_actor.hpp"
-#include "actors/core/supervisor/first_failure_actor.hpp"
 #include "actors/federation/links/link_identity_driver.hpp"
 
 namespace starling::actors::federation {

@@ -236,13 +236,13 @@ TEST_CASE("trainer, subscriber and controller can be behind CAF's remoting") {
 
 TEST_CASE("the longest timeout of a trainer does not overflow") {
   trainers_application application;
-  const auto trainer = application.trainer({}, 0, 3);
+  auto trainer = application.trainer({}, 0, 3);
   const auto result =
       swarm_builder()
           .nodes(3)
           .topology(topology::star{})
           .build()
-          .train(actor_trainers([trainer](messages::node_id) { return trainer; },
+          .train(actor_trainers([&trainer](messages::node_id) { return trainer; },
                                 messages::tensor(1), std::chrono::milliseconds::max()))
           .max_rounds(4)
           .run();

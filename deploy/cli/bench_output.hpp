@@ -12,6 +12,7 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/experiments/bench/bench.hpp"
+#include "messages/types/hook.hpp"
 #include "optimizers/core/machine/memory.hpp"
 
 namespace starling::deploy {
