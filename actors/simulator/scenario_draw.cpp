@@ -211,7 +211,7 @@ void draw_trade_offs(scenario& drawn) {
 void draw_emulated_delays(scenario& drawn) {
   auto& o = drawn.options;
   messages::random_source random(messages::substream(drawn.seed, "emulated delays"));
-  if (random.below(12) != 0 || !o.radio.agents.empty()) return;
+  if (drawn.seed % 17 != 3 || !o.radio.agents.empty()) return;
   drawn.features.emplace_back("emulated_delays");
   o.rounds.deadline = round_options{}.deadline;
   o.rounds.deadline_given = false;

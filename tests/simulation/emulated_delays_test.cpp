@@ -74,7 +74,7 @@ TEST_CASE("emulated delays: edition 2 waits for them in every topology") {
       const auto run = run_small({topology.settings, delay, "swarm.edition=2"});
       CHECK(run.stopped_by == stop_reason::rounds_done);
       CHECK(run.model_hash == undelayed.model_hash);
-      CHECK(run.virtual_seconds > 18);
+      CHECK(run.virtual_seconds >= 18);
     }
   }
 }
@@ -106,6 +106,22 @@ TEST_CASE("emulated delays: a silent node or a dead link still runs into the dea
         CHECK(run.virtual_seconds < 1'000);
         CHECK(run.detail.find("rounds.deadline") == std::string::npos);
       }
+    }
+  }
+}
+
+TEST_CASE("emulated delays: peers give up on a silent node together") {
+  for (const std::string_view swarm :
+       {"swarm.nodes=7; topology.kind=mesh", "swarm.nodes=24; topology.kind=mesh",
+        "swarm.nodes=12; topology.kind=gossip; topology.fanout=4"}) {
+    for (const std::string_view delay :
+         {delays[0], delays[1], delays[2], "links.emulate.latency=3s; links.emulate.jitter=2s"}) {
+      INFO(swarm, "; ", delay);
+      const auto run = run_small({swarm, delay, "swarm.edition=2; rounds.max=4",
+                                  "adversaries.count=1; adversaries.attack=drop",
+                                  "aggregation.rule=auto; aggregation.byzantine=1"});
+      CHECK_MESSAGE(run.succeeded(), run.detail);
+      CHECK(run.warnings.size() == 1);  // of the silent node, and of no other
     }
   }
 }

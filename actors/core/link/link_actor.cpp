@@ -132,8 +132,7 @@ void link_actor::pass(const Handle& to, messages::letter& what, std::uint64_t si
   if (work != nullptr && transfers_.repeats(what, elapsed)) return;
   link_->carry({what.from, what.to, {size}}, elapsed, arrivals);
   if (work != nullptr && !arrivals.empty() && transfers_.add(what, elapsed, arrivals.front())) {
-    for (const auto end : {what.from, what.to})
-      work->assume_working(end, arrivals.front() + work_tracker::grace);
+    for (const auto end : {what.from, what.to}) work->note_emulation(end, arrivals.front());
   }
   // Without a sender, which even CAF's `delayed_anon_send` names. A letter on its way outlives the
   // member, and would leave the last reference to this link with the clock's thread: an actor that

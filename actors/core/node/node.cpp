@@ -129,6 +129,7 @@ void node::begin(round_number r, time_point now, effects& out) {
   state_ = state::collecting;
   skip_to_ = r;
   asked_ = false;
+  if (plan_->emulated_work) alive_.clear();
   const auto d =
       plan_->dimension != 0 ? plan_->fragments().size(r) : strategy_->parameters().size();
   if (pace_ == pace::waits) pace_ = --waits_left_ == 0 ? pace::in_step : pace::behind;

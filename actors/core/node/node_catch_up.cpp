@@ -13,13 +13,15 @@ using messages::time_point;
 
 void node::repair(time_point now, effects& out) {
   round_.asked(now);
-  asked_ = true;
+  // Emulated work spares most requests, and a later update may replace only one that was asked for.
+  if (!plan_->emulated_work) asked_ = true;
   for (node_id peer : round_.missing()) {
     if (!is_working(*plan_, peer)) request_update(peer, out);
   }
 }
 
 void node::request_update(node_id peer, effects& out) {
+  asked_ = true;
   if (sharded()) return shards_->request_update(peer, out);
   send(peer, messages::request_update{number_}, out);
 }
@@ -55,9 +57,10 @@ void node::overdue(time_point now, effects& out) {
   }
   const auto needed = round_.needed(round_.answered() + missing.size());
   const bool hopeful = round_.answered() + coming >= needed;
-  asked_ = true;
-  alive_.clear();
-  const bool postponed = any_working(*plan_);
+  if (!plan_->emulated_work) asked_ = true;
+  const bool postponed = holds_peers(*plan_);
+  // On a slow link, signs of life are further apart than deadlines.
+  if (!postponed || !plan_->emulated_work) alive_.clear();
   if (postponed) {
     round_.postpone(now);
   } else {

@@ -70,7 +70,7 @@ bool participant::begin_work(time_point now, effects& out) {
   if (plan_->options.exchange.overlap && !plan_->overlaps(number_)) work_ends_ += roster.work(id_);
   if (const auto lasts = work_ends_ - now;
       plan_->emulated_work && lasts >= work_tracker::long_step && roster.drawn(id_, number_))
-    plan_->emulated_work->assume_working(id_, lasts + work_tracker::grace);
+    plan_->emulated_work->note_emulation(id_, lasts);
   depart(out);
   const bool comes = roster.comes_from(id_, number_).has_value();
   if (comes && (!luggage_ || luggage_->round != number_)) {

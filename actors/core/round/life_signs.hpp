@@ -12,7 +12,9 @@ namespace starling::actors {
 /// How far others are, as heard since the last deadline, once one has passed.
 class life_signs {
  public:
-  void add(messages::node_id from, messages::round_number round) { all_.push_back({from, round}); }
+  void add(messages::node_id from, messages::round_number round) {
+    if (furthest_of(from) < round) all_.push_back({from, round});
+  }
   void clear() { all_.clear(); }
   /// None: nothing was heard of it.
   [[nodiscard]] std::optional<messages::round_number> furthest_of(messages::node_id peer) const {

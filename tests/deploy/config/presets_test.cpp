@@ -37,7 +37,9 @@ TEST_CASE("presets have edition 2, and those of papers and benchmarks keep their
     CAPTURE(preset.name);
     const auto edition = deploy::read_swarm_text(preset.text, "", "/x")->options.edition;
     CHECK(edition.number == (published.contains(preset.name) ? 1U : 2U));
-    if (measured.contains(preset.name)) CHECK(edition.applied.empty());
+    if (!measured.contains(preset.name)) continue;
+    // It restores what the deadline of these presets allowed for when they were measured.
+    for (const auto& entry : edition.applied) CHECK(entry.key == "rounds.wait_for_emulation");
   }
 }
 

@@ -42,8 +42,8 @@ TEST_CASE("the exception of a link ends the run and reaches the caller") {
 }
 
 TEST_CASE("a handle stands for its old run until that has ended") {
-  auto next = small_training("topology.kind=mesh swarm.nodes=3").start();
-  auto handle = small_training("topology.kind=mesh swarm.nodes=5").max_rounds(100'000).start();
+  auto next = small_training("topology.kind=mesh; swarm.nodes=3").start();
+  auto handle = small_training("topology.kind=mesh; swarm.nodes=5").max_rounds(100'000).start();
   std::promise<void> observing;
   std::vector<std::size_t> seen;
   handle.observe([&](const round_report&) {
