@@ -126,6 +126,16 @@ TEST_CASE("emulated delays: peers give up on a silent node together") {
   }
 }
 
+TEST_CASE("emulated delays: a vote that they outlast names a wait that would do") {
+  constexpr auto vote =
+      "swarm.edition=2; swarm.nodes=4; topology.kind=mesh; coordination.mode=vote; "
+      "links.emulate.latency=60s";
+  const auto run = run_small({vote});
+  CHECK(run.stopped_by == stop_reason::quorum_lost);
+  CHECK(run.detail.ends_with("set coordination.wait: 60s"));
+  CHECK(run_small({vote, "coordination.wait=60s"}).succeeded());
+}
+
 TEST_CASE("emulated delays: a deadline that is set passes in edition 2") {
   const auto run =
       run_small({"topology.kind=star; swarm.edition=2; rounds.deadline=2s", delays[0]});

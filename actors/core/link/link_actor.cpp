@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/core/checkpoint/archive.hpp"
-#include "actors/core/external/work_tracker.hpp"
 #include "actors/core/link/receiver_turns_actor.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
 #include "messages/codec/encoded_size.hpp"
@@ -128,12 +127,7 @@ void link_actor::pass(const Handle& to, messages::letter& what, std::uint64_t si
   thread_local std::vector<messages::duration> arrivals;
   const auto now = clock().now();
   const auto elapsed = now - time_paused(*wires_->shared) - wires_->shared->start;
-  auto* work = wires_->shared->emulated_work.get();
-  if (work != nullptr && transfers_.repeats(what, elapsed)) return;
-  link_->carry({what.from, what.to, {size}}, elapsed, arrivals);
-  if (work != nullptr && !arrivals.empty() && transfers_.add(what, elapsed, arrivals.front())) {
-    for (const auto end : {what.from, what.to}) work->note_emulation(end, arrivals.front());
-  }
+  transfers_.carry(*link_, what, {size}, elapsed, wires_->shared->emulated_work.get(), arrivals);
   // Without a sender, which even CAF's `delayed_anon_send` names. A letter on its way outlives the
   // member, and would leave the last reference to this link with the clock's thread: an actor that
   // ends there writes to the clock's own queue, and waits for ever if that is full.

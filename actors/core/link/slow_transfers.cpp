@@ -30,6 +30,15 @@ std::optional<messages::tensor::hash> hash_of_letter(const messages::letter& wha
 
 }  // namespace
 
+void slow_transfers::carry(transports::link& link, const messages::letter& what,
+                           messages::byte_count size, messages::duration now, work_tracker* work,
+                           std::vector<messages::duration>& arrivals) {
+  if (work != nullptr && repeats(what, now)) return arrivals.clear();
+  link.carry({what.from, what.to, size}, now, arrivals);
+  if (work == nullptr || arrivals.empty() || !add(what, now, arrivals.front())) return;
+  for (const auto end : {what.from, what.to}) work->note_emulation(end, arrivals.front());
+}
+
 bool slow_transfers::repeats(const messages::letter& what, messages::duration now) const {
   if (now >= busy_until_) return false;
   const auto hash = hash_of_letter(what);
@@ -39,7 +48,7 @@ bool slow_transfers::repeats(const messages::letter& what, messages::duration no
 
 bool slow_transfers::add(const messages::letter& what, messages::duration now,
                          messages::duration delay) {
-  if (delay < work_tracker::long_step || is_endless(what.what)) return false;
+  if (delay < work_tracker::long_step) return false;
   const auto hash = hash_of_letter(what);
   if (!hash) return false;
   const auto round = std::visit([](const auto& message) { return message.round; }, what.what);
@@ -50,7 +59,7 @@ bool slow_transfers::add(const messages::letter& what, messages::duration now,
   auto& known = known_[*hash];
   known.arrival = now + delay;
   busy_until_ = std::max(busy_until_, known.arrival);
-  return ++known.copies <= copies_max;
+  return ++known.copies <= copies_max && !is_endless(what.what);
 }
 
 }  // namespace starling::actors

@@ -115,8 +115,9 @@ void simulated_members::send(const effects::outgoing& outgoing) {
     const auto seed = messages::substream(options.seed, "link", message.from.value, slot);
     auto& link =
         members_[message.from].links.try_emplace(slot, options.emulate, seed).first->second;
-    link.carry({message.from, message.to, {messages::encoded_size(message)}},
-               process_->now() - plan_->start, delays);
+    members_[message.from].transfers[slot].carry(link, message, {messages::encoded_size(message)},
+                                                 process_->now() - plan_->start,
+                                                 plan_->emulated_work.get(), delays);
   }
   for (const auto delay : delays) {
     process_->schedule(process_->now() + delay, [this, message] {

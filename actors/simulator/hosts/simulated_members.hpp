@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "actors/core/aggregator/aggregator.hpp"
+#include "actors/core/link/slow_transfers.hpp"
 #include "actors/core/node/leaf.hpp"
 #include "actors/core/node/node.hpp"
 #include "actors/core/reports/split_run.hpp"
@@ -35,6 +36,7 @@ class simulated_members {
     bool started = false;
     std::optional<messages::time_point> armed{};
     std::map<std::size_t, transports::emulated_link> links{};  ///< By slot.
+    std::map<std::size_t, slow_transfers> transfers{};
   };
 
   void spawn(messages::node_id id, std::size_t incarnation);

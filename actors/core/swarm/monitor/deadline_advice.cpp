@@ -40,9 +40,15 @@ std::string rounded_up_seconds(double seconds) {
   return std::to_string(static_cast<std::uint64_t>(std::ceil(seconds)));
 }
 
-}  // namespace
+/// The terms of a vote have timeouts of their own, whatever the deadline.
+std::string vote_advice(const plan& run, std::uint64_t rounds_closed) {
+  const double transfer = transfer_seconds(run, rounds_closed);
+  if (!run.votes() || transfer <= as_seconds(run.options.coordination.wait)) return {};
+  return "; for a vote on these emulated links, set coordination.wait: " +
+         rounded_up_seconds(transfer) + "s";
+}
 
-std::string deadline_advice(const plan& run, std::uint64_t rounds_closed) {
+std::string round_advice(const plan& run, std::uint64_t rounds_closed) {
   const auto& rounds = run.options.rounds;
   if (run.emulated_work || run.program || rounds.deadline.count() == 0) return {};
   const auto& faults = run.options.faults;
@@ -57,6 +63,12 @@ std::string deadline_advice(const plan& run, std::uint64_t rounds_closed) {
          (rounds.has_default_deadline()
               ? ", or rounds.wait_for_emulation: true, as swarm.edition: 2 does"
               : "");
+}
+
+}  // namespace
+
+std::string deadline_advice(const plan& run, std::uint64_t rounds_closed) {
+  return round_advice(run, rounds_closed) + vote_advice(run, rounds_closed);
 }
 
 }  // namespace starling::actors
