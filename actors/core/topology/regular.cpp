@@ -88,7 +88,8 @@ class pairing {
   void stir() {
     const std::size_t switches = std::min<std::size_t>(20 * pairs_.size(), 100'000);
     for (std::size_t i = 0; i < switches; ++i) {
-      switch_with(random_.below(pairs_.size()), random_.below(pairs_.size()));
+      const auto other = random_.below(pairs_.size());
+      switch_with(random_.below(pairs_.size()), other);
     }
   }
 
