@@ -154,6 +154,13 @@ void aggregation_options_of(CLI::App& command, aggregation_case& c) {
             1024);
   add_count(command, "--repetitions", c.repetitions, "Number of runs. The median is reported", 1,
             runs_max);
+  command.parse_complete_callback([&command, &c] {
+    for (const char* flag : {"--before", "--n", "--f", "--d", "--iterations", "--bucket"}) {
+      if (command.count(flag) == 0 || (c.rule != "all" && c.rule != "growth")) continue;
+      std::cerr << "starling: warning: " << flag << " has no effect with --rule " << c.rule
+                << ", which has cases of its own; name one rule\n";
+    }
+  });
 }
 
 void link_options(CLI::App& command, link_case& c) {

@@ -10,6 +10,7 @@
 #include "actors/core/plan/plug_ins.hpp"
 #include "deploy/cli/flags/build_kind.hpp"
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/cli/process/end_signals.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 #include "messages/types/hook.hpp"
@@ -87,7 +88,10 @@ void add(CLI::App& bench, const std::shared_ptr<bench_output>& out, const char* 
   auto c = std::make_shared<Case>();
   options(*command, *c);
   command->add_flag("--json", out->json, "Print each measurement as one line of JSON");
-  command->callback([out, c, name, measure] {
+  command->callback([out, c, name, measure, command] {
+    // A peer that has ended fails its cases, and not the program.
+    if (const auto* peer = command->get_option_no_throw("--beside"); peer != nullptr && *peer)
+      outlive_readers();
     out->show(name, [&] {
       if constexpr (std::is_invocable_v<Measure, const Case&>) {
         out->add_all(measure(*c));

@@ -281,6 +281,13 @@ class Overrides(Cli):
         self.refused(*run, STARLING_SWARM_SED="5", says="did you mean STARLING_SWARM_SEED?")
         self.refused(*run, STARLING_ROUNDS_MAX="x", says="STARLING_ROUNDS_MAX")
 
+    def test_a_regular_graph_is_that_of_release_0_4_with_any_compiler(self):
+        self.call("run", "small.yaml", "--set=topology.kind=regular", "--set=topology.degree=3",
+                  "--set=swarm.nodes=10", "--set=rounds.max=1", "--report=out")
+        graph = json.loads((self.folder / "out/topology.json").read_text("utf-8"))
+        self.assertEqual(" ".join(f"{a}{b}" for a, b in graph["edges"]),
+                         "03 04 05 13 14 17 25 28 29 35 46 68 69 78 79")
+
     def test_config_prints_what_would_run(self):
         names = [line.split()[0] for line in self.call("config").stdout.splitlines()]
         examples = (self.source / "examples").glob("*.yaml")
@@ -559,6 +566,8 @@ class Bench(Cli):
                          "--data=nowhere", "--json", status=2)
         self.assertEqual(json.loads(done.stdout)["case"]["what"], "converge")
         self.assertIn("the case search has failed: --data: ", done.stderr)
+        done = self.call("bench", "models", "--model=mlp", "--batch=1", "--beside=false", status=2)
+        self.assertIn("the case mlp has failed: --beside: it has ended", done.stderr)
 
     def test_rows_and_progress_show_before_the_end(self):
         ours, theirs = pty.openpty()
