@@ -288,6 +288,14 @@ class Overrides(Cli):
         self.assertEqual(" ".join(f"{a}{b}" for a, b in graph["edges"]),
                          "03 04 05 13 14 17 25 28 29 35 46 68 69 78 79")
 
+    def test_bundled_programs_are_those_of_release_0_4_with_any_compiler(self):
+        for words, start in (
+                ("crosstab --columns arm,died --levels arm=placebo,drug --levels died=0,1",
+                 "23a659212be1b940"),
+                ("glm --formula y~age --family binomial", "f3e7f02c2b8df25a")):
+            built = self.call("program", "build", *words.split(), "-o", start)
+            self.assertIn("hash    " + start, built.stdout + built.stderr)
+
     def test_config_prints_what_would_run(self):
         names = [line.split()[0] for line in self.call("config").stdout.splitlines()]
         examples = (self.source / "examples").glob("*.yaml")
