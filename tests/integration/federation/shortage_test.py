@@ -51,7 +51,7 @@ class Shortage(consortium.Consortium):
             until(lambda: self.state(run)["state"] != "running")
         self.assertIn("north", self.state(run)["reason"])
 
-        decisions = until(lambda: list(self.folder.glob("north/decisions/" + "?" * 64)))[0]
+        decisions = until(lambda: list(self.folder.glob(f"north/decisions/{run}*")))[0]
         before = decisions.read_text()
         denied = self.folder / "north/denied"
         denied.chmod(0)
