@@ -282,7 +282,9 @@ value<std::optional<T>> or_word(const value<T>& number, const std::string& word,
                         std::optional<T>& into) -> outcome {
     into.reset();
     if (from.what == node::kind::scalar && from.text == word) return std::nullopt;
-    return number.read(from, folder, into.emplace());
+    auto wrong = number.read(from, folder, into.emplace());
+    if (wrong && wrong->below.empty()) wrong->accepted = word + ", " + wrong->accepted;
+    return wrong;
   };
   const auto write = [=](const std::optional<T>& x) { return x ? number.write(*x) : word; };
   return {number.type, std::move(accepted), read, write};

@@ -135,7 +135,7 @@ result<compression_chain, std::string> parse_chain(std::string_view text) {
                      "' (accepted: " + names.substr(2) + own_codec_names() + ")"};
     }
     if (!take(chain, entry->step, parameters(parts).subspan(1))) {
-      return failure{"'" + std::string(step) +
+      return failure{"invalid parameters in '" + std::string(step) +
                      "' (accepted: " + std::string(accepted(entry->step)) + ")"};
     }
     const bool alone = entry->stage == compression_stage::none && steps.size() == 1;

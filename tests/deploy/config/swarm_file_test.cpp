@@ -274,6 +274,7 @@ TEST_CASE("a value of the wrong type, unit or range is refused at its place") {
             .find("f.yaml:1:18: topology.kind: \"circle\" is not a known value (accepted: gossip, "
                   "ring, mesh,") == 0);
   CHECK(refusal("topology: {pull: maybe}").find("(accepted: false, true)") != std::string::npos);
+  CHECK(refusal("rounds: {wait_for_emulation: maybe}").ends_with("(accepted: auto, false, true)"));
   CHECK(refusal("links: {kind: carrier_pigeon}").find("(accepted: in_process)") !=
         std::string::npos);
   CHECK(refusal("swarm: {name: ''}").find("a text of 0 bytes") != std::string::npos);

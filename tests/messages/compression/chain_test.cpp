@@ -54,11 +54,14 @@ TEST_CASE("what is no chain is refused with what is accepted") {
   CHECK(refusal_of("gzip") ==
         "no compression 'gzip' (accepted: none, lz4, zstd, fp16, int8, int4, "
         "top_k, random_k, delta)");
-  CHECK(refusal_of("top_k") == "'top_k' (accepted: top_k:FRACTION, in (0, 1])");
+  CHECK(refusal_of("top_k") ==
+        "invalid parameters in 'top_k' (accepted: top_k:FRACTION, in (0, 1])");
   for (const char* text : {"top_k:0", "top_k:1.5", "top_k:x", "top_k:nan", "random_k:-1",
                            "int8:100", "int8:0", "int4:65664", "int8:256:fast", "int8:256:256",
                            "zstd:0", "zstd:20", "zstd:3:3", "fp16:2", "none:1", "delta:1"}) {
-    CHECK_MESSAGE(refusal_of(text).starts_with("'" + std::string(text) + "' (accepted: "), text);
+    CHECK_MESSAGE(refusal_of(text).starts_with("invalid parameters in '" + std::string(text) +
+                                               "' (accepted: "),
+                  text);
   }
   for (const char* text : {"zstd+int8", "int8+int4", "fp16+top_k:0.1", "none+zstd", "zstd+none",
                            "top_k:0.1+delta", "lz4+lz4", "none+none"}) {
