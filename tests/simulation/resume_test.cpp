@@ -289,13 +289,14 @@ TEST_CASE("resume: a snapshot that cannot be used is a warning, and a damaged on
   CHECK(run_checkpointed(o, &from).result.stopped_by == stop_reason::rounds_done);
 }
 
-// If this fails after a change to any `saved_fields`: raise `snapshot_layout` and write the sample
-// of version 3 again, with `starling run version3.yaml --virtual-time --set rounds.max=4`.
+// If this fails after a change to any `saved_fields`: raise `snapshot_layout` and write the
+// samples of version 3 again, with `starling run NAME.yaml --virtual-time --set rounds.max=4`.
 TEST_CASE("resume: the stored checkpoints of versions 2 and 3 end as uninterrupted runs") {
   const auto folder = support::source_folder() / "tests/deploy/library/state/samples";
-  for (const unsigned version : {2U, 3U}) {
-    CAPTURE(version);
-    const auto name = "version" + std::to_string(version);
+  // `emulated` has the last part, which `rounds.wait_for_emulation` adds.
+  for (const std::string name : {"version2", "version3", "emulated"}) {
+    CAPTURE(name);
+    const unsigned version = name == "version2" ? 2 : 3;
     const auto file = deploy::read_swarm_file(folder / (name + ".yaml"));
     REQUIRE_MESSAGE(file, to_string(file.error()));
     const auto read =
