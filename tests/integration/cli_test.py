@@ -576,6 +576,15 @@ class Bench(Cli):
         self.assertIn("the case search has failed: --data: ", done.stderr)
         done = self.call("bench", "models", "--model=mlp", "--batch=1", "--beside=false", status=2)
         self.assertIn("the case mlp has failed: --beside: it has ended", done.stderr)
+        done = self.call("bench", "models", "--model=mlp", "--batch=1", "--beside=cat", status=2)
+        self.assertRegex(done.stderr, r"--beside: it says 'mlp 1 \w+' \(accepted")
+
+    def test_a_size_that_a_table_of_cases_ignores_is_a_warning(self):
+        with subprocess.Popen([self.starling, "bench", "aggregation", "--rule=growth", "--n=5"],
+                              stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as bench:
+            said = bench.stderr.readline()
+            bench.kill()
+        self.assertIn(b"warning: --n has no effect with --rule growth", said)
 
     def test_rows_and_progress_show_before_the_end(self):
         ours, theirs = pty.openpty()

@@ -95,6 +95,7 @@ class peer {
         throw invalid_swarm("--beside", "it has ended: " + program_->read_err());
       }
     }
+    line.erase(line.find_last_not_of("\r\n") + 1);
     const auto read = nlohmann::json::parse(line, nullptr, false);
     if (!read.is_object() || !read.contains("value") || !read["value"].is_number()) {
       throw invalid_swarm(
