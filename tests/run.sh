@@ -102,6 +102,7 @@ for name in "${chosen[@]}"; do
   options+=("${words[@]}")
 done
 [ ${#presets[@]} -gt 0 ] || presets=(quick)
+[ "${chosen[*]}" != benchmarks ] || targets=(starling)  # optimised tests take long to compile
 
 # Each target on what it found before and on its seeds; what broke its law stays in build/fuzz.
 fuzz() {
