@@ -21,7 +21,7 @@ MINILM = "import huggingface_hub as hub; print(hub.snapshot_download('Xenova/all
 HAS_AES = re.search(r"\baes\b", pathlib.Path("/proc/cpuinfo").read_text(encoding="utf-8"))
 ROWS = {"train": 4, "actors": 6, "trainers": 1, "virtual-time": 2, "gossip": 1, "fedavg": 3,
         "compress": 72, "envelope": 5 if HAS_AES else 3, "masking": 2, "membership": 12,
-        "federated": 71, "firmware": 136}
+        "federated": 71, "firmware": 118}
 ROWS_BY_GROUP = {
     "scaling": {"speed": 4, "cores": 2, "memory": 3},
     "knowledge": {"search": 2, "tiers": 2, "embed": 1, "merge": 2, "converge": 1, "sync": 8},
