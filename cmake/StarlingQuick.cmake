@@ -47,7 +47,10 @@ endforeach()
 list(TRANSFORM folders PREPEND -I)
 foreach(header IN ITEMS standard swarm)
   set(file ${PROJECT_BINARY_DIR}/precompiled/${header}.pch)
-  add_custom_command(OUTPUT ${file} DEPFILE ${file}.d VERBATIM
+  add_custom_target(changed_headers_${header} BYPRODUCTS ${file}.stamp VERBATIM
+    COMMAND ${CMAKE_CURRENT_LIST_DIR}/changed_headers.sh ${file}
+    COMMENT "Checking the headers of ${header}.pch")
+  add_custom_command(OUTPUT ${file} DEPFILE ${file}.d DEPENDS ${file}.stamp VERBATIM
     COMMAND ${quick_script} ${CMAKE_CXX_COMPILER} ${quick_options} ${folders} -std=c++20 -Og
       -DNDEBUG -D_GLIBCXX_ASSERTIONS -DSTARLING_PRECOMPILED=${header} -MD -MF ${file}.d
       -x c++-header ${CMAKE_CURRENT_LIST_DIR}/precompiled/${header}.hpp -o ${file})

@@ -29,6 +29,8 @@ add_test(NAME "architecture: canary" COMMAND canary)
 set_tests_properties("architecture: canary" PROPERTIES WILL_FAIL TRUE)
 starling_script_test("architecture: every test is reached"
   selection_test.py ${PROJECT_SOURCE_DIR} $<TARGET_FILE:canary>)
+starling_script_test("architecture: an upgraded header is precompiled again"
+  changed_headers_test.py ${PROJECT_SOURCE_DIR}/cmake/changed_headers.sh)
 
 # must_not_compile(FILE CASES ERROR): FILE compiles as it is, and for each WRONG fails with ERROR.
 function(must_not_compile file cases error)
