@@ -603,7 +603,7 @@ class Bench(Cli):
     def test_hosts_answer_each_of_many_updates(self):
         for kind in "caf", "caf_tls":
             done = self.call("bench", "link", "--kind", kind, "--round-trips=300", "--frames=100",
-                             "--repetitions=1")
+                             "--repetitions=2")  # the second forks after a host has run
             self.assertEqual(len(done.stdout.splitlines()), 3)
 
 

@@ -1,6 +1,7 @@
 #include "transports/ip/io_thread_driver.hpp"
 
 #include <openssl/crypto.h>
+#include <pthread.h>
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -10,6 +11,8 @@
 #include <cctype>
 #include <csignal>
 #include <future>
+#include <mutex>
+#include <optional>
 #include <thread>
 
 namespace starling::transports {
@@ -37,6 +40,11 @@ struct running_context {
   }
 };
 
+struct lazy_context {
+  std::once_flag started;
+  std::optional<running_context> running;
+};
+
 /// Whether who writes so means loopback: an address, or one of the names that it has everywhere.
 bool means_this_machine(std::string host) {
   boost::system::error_code no_literal;
@@ -50,8 +58,13 @@ bool means_this_machine(std::string host) {
 }  // namespace
 
 boost::asio::io_context& io_thread() {
-  static auto* one = new running_context;
-  return one->context;
+  static lazy_context* one = [] {
+    // A forked child has none of its parent's threads, so it needs a context of its own.
+    pthread_atfork(nullptr, nullptr, [] { one = new lazy_context; });
+    return new lazy_context;
+  }();
+  std::call_once(one->started, [] { one->running.emplace(); });
+  return one->running->context;
 }
 
 void do_on_io_thread(const std::function<void()>& what) {

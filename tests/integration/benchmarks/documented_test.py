@@ -4,6 +4,7 @@
 Usage: documented_test.py STARLING PAGE DATA_FOLDER   runs that page's commands
        documented_test.py STARLING                    checks that the manual omits no benchmark
 A command keeps its sizes and its peer, but runs with one seed and one repetition.
+A link has two, because each starts its processes from what the one before has left.
 """
 import json
 import os
@@ -112,7 +113,7 @@ def made_runnable(starling, line, data):
     for flag in ("--seeds", "--repetitions"):
         line = re.sub(f" {flag} [0-9]+", "", line)
         if flag in help_of(starling, line.split()[2]):
-            line += f" {flag} 1"
+            line += f" {flag} {2 if line.split()[2] == 'link' else 1}"
     line = re.sub(r"--data (FOLDER|mnist)", "--data " + shlex.quote(f"{data}/mnist"), line)
     line = line.replace("--tsp ", "--tsp " + shlex.quote(f"{data}/tsplib/"))
     if "--model minilm" in line:
