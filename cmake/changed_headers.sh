@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Touches FILE.stamp if a header in the precompiled FILE was replaced since. Ninja does not notice an
-# upgraded package, whose files keep the date of their release, but clang then rejects FILE.
+# Touches FILE.stamp if a header in the precompiled FILE was replaced since. Ninja does not notice
+# an upgraded package, whose files keep the date of their release, but clang then rejects FILE.
 # Usage: changed_headers.sh FILE
 set -euo pipefail
 if [[ -f $1 && -f $1.d && -f $1.stamp ]]; then
