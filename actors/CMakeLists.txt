@@ -1,4 +1,4 @@
-if(NOT STARLING_DEPLOY)
+if(NOT STARLING_SHELLS)
   set(left_out "network/peer/(host|runtime)/")  # they use the HTTP server and client
 endif()
 starling_library(actors EXCEPT ${left_out}

@@ -204,7 +204,9 @@ std::vector<double> gathering::squared_distances_to(const messages::tensor& poin
 messages::tensor gathering::mean(std::span<const double> weights) const {
   auto out = messages::tensor::uninitialised(dimension());
   const double total = std::accumulate(weights.begin(), weights.end(), 0.0);
-  kernels::weighted_mean(rows_.stored, on_stored(weights), total, out.mutate(), threads());
+  const auto mixed = mixing_.empty() ? std::vector<double>() : on_stored(weights);
+  kernels::weighted_mean(rows_.stored, mixing_.empty() ? weights : std::span(mixed), total,
+                         out.mutate(), threads());
   return out;
 }
 
@@ -335,6 +337,7 @@ messages::combination gathering::combined(messages::tensor parameters) {
 
 messages::combination gathering::averaged(std::span<const double> weights) {
   std::vector<std::size_t> used;
+  used.reserve(weights.size());
   for (std::size_t i = 0; i < weights.size(); ++i) {
     if (weights[i] > 0) used.push_back(i);
   }

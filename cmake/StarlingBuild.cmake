@@ -54,8 +54,4 @@ if(STARLING_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # Collects its garbage after 400 MB, not after 128.
   target_compile_options(starling_build INTERFACE --param=ggc-min-heapsize=400000)
 endif()
-if(STARLING_SANITIZE)
-  # CAF's headers bind references to null pointers in unevaluated corners: that one check stays off.
-  add_compile_options(-fsanitize=${STARLING_SANITIZE} -fno-sanitize=null -fno-omit-frame-pointer)
-  add_link_options(-fsanitize=${STARLING_SANITIZE})
-endif()
+include(StarlingSanitizers)

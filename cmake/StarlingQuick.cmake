@@ -1,11 +1,19 @@
 # The faster tools of the quick build: lld links, and quick_compile.sh gives the units at -Og to
 # clang. Without them, or with a compiler or flags of the user's choice, one compiler does it all.
+# Under sanitizers, clang is the only compiler, and sanitized_compile.sh takes that script's place.
 # Included once all targets exist.
 option(STARLING_QUICK_TOOLS "In the quick build, use clang 19 and lld where they are installed" ON)
+if(STARLING_SANITIZE)
+  set(quick_name sanitized_compile.sh)
+  set(quick_compiler "Clang 19")
+else()
+  set(quick_name quick_compile.sh)
+  set(quick_compiler GNU)
+endif()
 if(NOT (STARLING_QUICK AND STARLING_QUICK_TOOLS AND STARLING_SHELLS AND PROJECT_IS_TOP_LEVEL)
-    OR NOT "${CMAKE_CXX_COMPILER_ID} ${CMAKE_GENERATOR} ${CMAKE_BUILD_TYPE} ${CMAKE_CXX_FLAGS}"
-      STREQUAL "GNU Ninja Release "
-    OR STARLING_SANITIZE OR CMAKE_CROSSCOMPILING OR DEFINED CACHE{CMAKE_CXX_COMPILER_LAUNCHER})
+    OR NOT "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^${quick_compiler}"
+    OR NOT "${CMAKE_GENERATOR} ${CMAKE_BUILD_TYPE} ${CMAKE_CXX_FLAGS}" STREQUAL "Ninja Release "
+    OR CMAKE_CROSSCOMPILING OR DEFINED CACHE{CMAKE_CXX_COMPILER_LAUNCHER})
   return()
 endif()
 foreach(tool IN ITEMS clang++-19 opt-19 llc-19 ld.lld-19)
@@ -18,12 +26,12 @@ endforeach()
 file(REAL_PATH ${path_of_ld.lld-19} llvm_folder)
 cmake_path(GET llvm_folder PARENT_PATH llvm_folder)
 
-set(quick_script ${CMAKE_CURRENT_LIST_DIR}/quick_compile.sh)
+set(quick_script ${CMAKE_CURRENT_LIST_DIR}/${quick_name})
 set(quick_launcher ${quick_script})
 if(CCACHE_PROGRAM)  # only the dependency file tells it what the precompiled header contains
   # ccache splits its prefix at spaces, which the path of a clone may have.
-  file(CREATE_LINK ${quick_script} ${PROJECT_BINARY_DIR}/quick_compile.sh SYMBOLIC)
-  set(quick_launcher env CCACHE_DEPEND=1 CCACHE_PREFIX=/proc/self/cwd/quick_compile.sh
+  file(CREATE_LINK ${quick_script} ${PROJECT_BINARY_DIR}/${quick_name} SYMBOLIC)
+  set(quick_launcher env CCACHE_DEPEND=1 CCACHE_PREFIX=/proc/self/cwd/${quick_name}
     ${CCACHE_PROGRAM})
 endif()
 
@@ -51,8 +59,9 @@ foreach(header IN ITEMS standard swarm)
     COMMAND ${CMAKE_CURRENT_LIST_DIR}/changed_headers.sh ${file}
     COMMENT "Checking the headers of ${header}.pch")
   add_custom_command(OUTPUT ${file} DEPFILE ${file}.d DEPENDS ${file}.stamp VERBATIM
-    COMMAND ${quick_script} ${CMAKE_CXX_COMPILER} ${quick_options} ${folders} -std=c++20 -Og
-      -DNDEBUG -D_GLIBCXX_ASSERTIONS -DSTARLING_PRECOMPILED=${header} -MD -MF ${file}.d
+    COMMAND ${quick_script} ${CMAKE_CXX_COMPILER} ${quick_options} ${sanitizer_options} ${folders}
+      -std=c++20 -Og -DNDEBUG -D_GLIBCXX_ASSERTIONS -DSTARLING_PRECOMPILED=${header}
+      -MD -MF ${file}.d
       -x c++-header ${CMAKE_CURRENT_LIST_DIR}/precompiled/${header}.hpp -o ${file})
   add_custom_target(precompiled_${header} DEPENDS ${file})
 endforeach()

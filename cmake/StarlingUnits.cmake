@@ -18,6 +18,9 @@ foreach(row IN LISTS unit_rows)
     set(unit_at_${path} ${unit})
   endforeach()
 endforeach()
+if(STARLING_QUICK AND STARLING_SANITIZE)  # no GCC is there to prefer
+  set(unit_level_programs -Og)
+endif()
 
 # joined_unit_MODULE.UNIT is the name of a row in joined_units.txt.
 set(starling_joined_units "")

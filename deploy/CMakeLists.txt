@@ -5,9 +5,6 @@ set(commands cli/ experiments/bench/ modules/tools/module server/agents/coordina
   "server/federation/(hub|site)/")
 starling_sources(command_texts ONLY "cli/inputs/(input_files|swarm_paths)" cli/texts/)
 starling_library(deploy EXCEPT ${commands} firmware/ python/
-  SHELLS .*/module.cpp .*_service.cpp .*/whole_run modules/inference/input_record
-    "library/(described_swarm|model_record|run_wishes|saved_model|swarm_builder|training)"
-    "library/extension/(extension|installed_model)" programs/program_swarm server/training_record
   ALSO ${command_texts} ${CMAKE_CURRENT_BINARY_DIR}/config/presets.cpp
   DEPENDS starling::actors yaml-cpp $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> crypto)
 starling_embed(starling_deploy containers/Containerfile systemd/hardening.conf
@@ -19,10 +16,6 @@ if(STARLING_KNOWLEDGE)
   starling_embed_browser_agent(starling_deploy)
 endif()
 starling_modules(starling_deploy deploy::key_registry deploy::registry)
-
-if(NOT STARLING_SHELLS)
-  return()
-endif()
 
 # All commands: starling::program(), of which the program `starling` is one use.
 if(NOT STARLING_BENCHMARKS)

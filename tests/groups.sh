@@ -20,6 +20,13 @@ group() {
 # needs_optimised NAME: whether the group makes packages, or computes too much for the quick build.
 needs_optimised() { [[ $1 =~ ^(wheel|install|soak|benchmarks)$ ]]; }
 
+# What the groups under sanitizers build, and which unit tests they run besides their own tests.
+declare -A sanitized_targets=(
+  [asan]="starling planted $(echo {messages,transports,aggregation,optimizers,actors,deploy}_tests)"
+  [tsan]='starling planted deploy_tests'
+  [fuzz]=fuzz_targets)
+declare -A sanitized_labels=([asan]='^tests/' [tsan]='^tests/deploy/(embedding|library)/')
+
 # minutes_needed NAME: the group's time, with that of the optimised build if it is still to be made.
 minutes_needed() {
   local build_minutes=0
@@ -102,6 +109,9 @@ group soak 15 \
 group benchmarks 45 \
   '^(deploy/experiments/bench|docs/benchmarks|tests/(integration/)?benchmarks)/|/bench_' \
   "python3-venv ${packages_firmware[*]} ${packages_firmware_riscv[*]}"
+group asan 60 '^cmake/(unchecked|.*[sS]anitize)|^tests/sanitizers/' libclang-rt-19-dev
+group tsan 40 '^actors/core/spawn/|^messages/threads/|^tests/sanitizers/' libclang-rt-19-dev
+group fuzz 45 '^tests/fuzz/' libclang-rt-19-dev
 group install 28 \
   '^(cmake/|CMake|pyproject|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
   "mmdebstrap git libtorch-dev ${packages_package[*]}"

@@ -9,10 +9,10 @@
 # optimised one or BUILD is given:
 #   --release  optimised
 #   --debug    without optimisation, file by file
-#   --asan     under the address and undefined-behaviour sanitizers
+#   --asan     under the address and undefined-behaviour sanitizers; the group asan is shorter
 #   --clang    built with clang 14
 #   --tidy     clang-format and clang-tidy over every source; runs no test
-#   --fuzz     libFuzzer on every decoder for 60 seconds each, or STARLING_FUZZ_SECONDS
+#   --fuzz     the group fuzz, with 60 seconds for each target, or STARLING_FUZZ_SECONDS
 # STARLING_TEST_DATA names the folder with real data and outside vectors (default: ../shared/data).
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
@@ -55,14 +55,15 @@ while [ $# -gt 0 ]; do
       mapfile -t -O ${#modules[@]} modules <<<"$found"
       shift
       ;;
-    --release | --debug | --asan) presets+=("${1#--}") ;;
-    --clang | --tidy | --fuzz)
+    --release | --debug) presets+=("${1#--}") ;;
+    --asan) presets+=(asan) packages+=(libclang-rt-19-dev) ;;
+    --fuzz) chosen+=(fuzz) && export STARLING_FUZZ_SECONDS=${STARLING_FUZZ_SECONDS:-60} ;;
+    --clang | --tidy)
       if [ ${#packages_clang[@]} -eq 0 ]; then
         say "$1 needs clang 14, which Debian 12 has and this release does not" && exit 2
       fi
       presets+=("${1#--}")
       packages+=("${packages_clang[@]}")
-      [ "$1" != --fuzz ] || packages+=(libclang-rt-14-dev)
       ;;
     -h | --help) sed -n '2,/^set/{/^#/s/^# \{0,1\}//p}' "$0" && exit 0 ;;
     *) say "unknown option $1; --help names those there are" && exit 2 ;;
@@ -82,8 +83,13 @@ any_of() {
   local IFS='|'
   echo "^($*)\$"
 }
+# A group under a sanitizer has a build of its own.
+sanitized=() plain=()
+[ -z "$full" ] || chosen=("${groups[@]}")
+for name in "${chosen[@]}"; do
+  if [ -n "${sanitized_targets[$name]:-}" ]; then sanitized+=("$name"); else plain+=("$name"); fi
+done
 if [ -n "$full" ]; then
-  chosen=("${groups[@]}")
   selection=()
 elif [ ${#chosen[@]} -gt 0 ]; then
   selection=(--label-regex "$(any_of "${chosen[@]}")")
@@ -102,34 +108,38 @@ for name in "${chosen[@]}"; do
   options+=("${words[@]}")
 done
 [ ${#presets[@]} -gt 0 ] || presets=(quick)
+[[ ${#sanitized[@]} -eq 0 || ${#plain[@]} -gt 0 ]] || presets=()
 [ "${chosen[*]}" != benchmarks ] || targets=(starling)  # optimised tests take long to compile
 
-# Each target on what it found before and on its seeds; what broke its law stays in build/fuzz.
-fuzz() {
-  local source name
-  build fuzz fuzz_targets
-  for source in tests/fuzz/*_fuzz.cpp; do
-    name=$(basename "$source" _fuzz.cpp)
-    say "fuzzing $name"
-    mkdir -p "build/fuzz/found/$name"
-    UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1 "build/fuzz/tests/fuzz/${name}_fuzz" \
-      -max_total_time="${STARLING_FUZZ_SECONDS:-60}" -max_len=4096 -timeout=10 \
-      -rss_limit_mb=2048 -print_final_stats=1 -artifact_prefix="build/fuzz/$name-" \
-      "build/fuzz/found/$name" "tests/fuzz/seeds/$name"
-  done
+# run_sanitized GROUP
+run_sanitized() {
+  local preset=asan libraries=() part others
+  if [ "$1" = tsan ]; then
+    preset=tsan
+    tests/sanitizers/build_caf.sh build/tsan_caf
+    for part in core io openssl; do
+      libraries+=("-DCAF_${part}_LIBRARY=$PWD/build/tsan_caf/libcaf_$part.a")
+    done
+  fi
+  configure $preset -DSTARLING_TESTS=ON "${libraries[@]}"
+  read -ra words <<<"${sanitized_targets[$1]}"
+  build $preset "${words[@]}"
+  mapfile -t others < <(printf '%s\n' "${groups[@]}" | grep -vx "$1")
+  ctest --test-dir build/$preset --output-on-failure --parallel "$(nproc)" --no-tests=error \
+    --no-label-summary --label-regex "^$1\$|${sanitized_labels[$1]:-^$1\$}" \
+    --label-exclude "$(any_of "${others[@]}")"
 }
 
 install_missing "${packages[@]}"
 command -v npm >/dev/null || install_missing npm
-export LSAN_OPTIONS=suppressions=$PWD/tests/support/leaks.txt:print_suppressions=0
+export LSAN_OPTIONS=suppressions=$PWD/tests/sanitizers/leaks.txt:print_suppressions=0
+export TSAN_OPTIONS=suppressions=$PWD/tests/sanitizers/races.txt UBSAN_OPTIONS=print_stacktrace=1
 for preset in "${presets[@]}"; do
   if [ "$preset" = tidy ]; then
     say "checking the format"
     find actors aggregation deploy examples messages optimizers tests transports \
       \( -name '*.cpp' -o -name '*.hpp' \) -print0 | xargs -0 clang-format-14 --dry-run -Werror
     build tidy
-  elif [ "$preset" = fuzz ]; then
-    fuzz
   elif [ -n "$core" ]; then
     configure "$preset" "${options[@]}"
     build "$preset" core_tests
@@ -144,3 +154,4 @@ for preset in "${presets[@]}"; do
       --no-tests=error --no-label-summary "${selection[@]}"
   fi
 done
+for name in "${sanitized[@]}"; do run_sanitized "$name"; done

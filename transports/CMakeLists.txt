@@ -1,4 +1,4 @@
-if(NOT STARLING_DEPLOY)
+if(NOT STARLING_SHELLS)
   set(left_out http/)  # it throws exceptions, which firmware cannot
 endif()
 starling_library(transports EXCEPT ${left_out}
@@ -7,7 +7,7 @@ starling_library(transports EXCEPT ${left_out}
 find_package(nlohmann_json CONFIG REQUIRED)
 target_link_libraries(starling_transports PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 
-if(STARLING_DEPLOY)
+if(STARLING_SHELLS)
   target_link_libraries(starling_transports PUBLIC ZLIB::ZLIB)
 endif()
 if(STARLING_NAT AND STARLING_SHELLS)

@@ -10,6 +10,7 @@
 #include <sodium/randombytes.h>
 
 #include "messages/text/base64.hpp"
+#include "messages/threads/thread_driver.hpp"
 
 namespace starling::actors {
 
@@ -55,7 +56,18 @@ audit_log::audit_log(audit_log_options options)
     cosigning_.emplace(cosigning::options{options_.hosts.size(), origin_, period_},
                        *options_.signer.key, tree_, heads_);
   }
-  if (!options_.simulated) worker_ = std::thread([this] { work(); });
+  if (options_.simulated) return;
+  const auto give_up = [this](const std::exception_ptr& problem) {
+    lock held(mutex_);
+    publishing_ = false;
+    changed_.notify_all();
+    problem_ = std::string("the audit log cannot be kept: ") + messages::text_of(problem);
+    const auto text = problem_ + "; the run continues without it";
+    held.unlock();
+    report(text);
+    return messages::after_failure::end;
+  };
+  worker_ = messages::start_thread(give_up, [this] { work(); });
 }
 
 audit_log::~audit_log() {

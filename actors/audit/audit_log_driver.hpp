@@ -109,7 +109,7 @@ class audit_log {
   bool due_ = false;
   bool publishing_ = false;
   bool closing_ = false;
-  std::thread worker_;
+  std::jthread worker_;
 };
 
 }  // namespace starling::actors

@@ -9,6 +9,8 @@
 #include <prometheus/collectable.h>
 #include <prometheus/metric_family.h>
 
+#include "actors/metrics/actor_metrics_driver.hpp"
+
 namespace starling {
 
 namespace actors {

@@ -2,8 +2,6 @@
 
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
-#include <unistd.h>
-#include <fstream>
 
 namespace starling::actors {
 
@@ -42,14 +40,6 @@ std::string labelled_metric_text(const std::string& name, const char* help,
 std::string build_metric_text() {
   return metric_text("starling_build_info", "Always 1; the version is in the label.", "version",
                      {{STARLING_VERSION, 1}});
-}
-
-std::string memory_metric_text() {
-  double pages = 0;
-  double resident_pages = 0;
-  std::ifstream("/proc/self/statm") >> pages >> resident_pages;
-  return metric_text("starling_resident_memory_bytes", "Resident memory of this process.",
-                     resident_pages * static_cast<double>(::sysconf(_SC_PAGESIZE)));
 }
 
 }  // namespace starling::actors

@@ -21,8 +21,7 @@ std::string labelled_metric_text(const std::string& name, const char* help,
                                  const std::vector<std::string>& labels,
                                  const labelled_series& series);
 
-// What every long-lived process shows.
+/// What every long-lived process shows.
 std::string build_metric_text();
-std::string memory_metric_text();
 
 }  // namespace starling::actors

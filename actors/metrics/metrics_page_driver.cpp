@@ -16,9 +16,11 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/spawn/health_driver.hpp"
 #include "actors/metrics/collector_driver.hpp"
 #include "actors/metrics/metric_text_driver.hpp"
 #include "actors/metrics/metrics_site.hpp"
+#include "actors/metrics/process_metrics_driver.hpp"
 #include "transports/channel/now_driver.hpp"
 #include "transports/http/server_driver.hpp"
 
@@ -52,9 +54,10 @@ std::string date_field() {
   return text.data();
 }
 
-const transports::http_route& only_route(const std::vector<transports::http_route>& routes,
-                                         const transports::http_request& /*head*/) {
-  return routes.front();
+/// The second route has a thread, on which it waits for the actors.
+const transports::http_route& route_of(const std::vector<transports::http_route>& routes,
+                                       const transports::http_request& head) {
+  return routes[head.path.starts_with("/healthz") || head.path.starts_with("/readyz") ? 1 : 0];
 }
 
 }  // namespace
@@ -70,12 +73,12 @@ struct metrics_page::state {
       if (request.fields.contains("x-prometheus-scrape-timeout-seconds"))
         note_scrape(*request.session);
       return metrics_site(
-          request, [this] { return text(); }, ready);
+          request, [this] { return text(); }, ready, [] { return health_problem(); });
     };
     transports::http_service service;
-    service.routes = {
-        {"", "", handler, transports::http_guard::access::anybody, 0, {.threads = 0}}};
-    service.admit = only_route;
+    service.routes = {{"", "", handler, transports::http_guard::access::anybody, 0, {.threads = 0}},
+                      {"", "", handler, transports::http_guard::access::anybody, 0, {"health", 1}}};
+    service.admit = route_of;
     service.reject = [this](const std::exception& error) { return reject(error); };
     service.dropped = [this](std::string_view reason) { count(reason); };
     service.common_fields = date_field;
@@ -119,10 +122,11 @@ struct metrics_page::state {
     const bool has_version =
         std::ranges::count(all, "starling_build_info", &prometheus::MetricFamily::name) > 0;
     return prometheus::TextSerializer{}.Serialize(all) + (more_text ? more_text() : "") +
-           memory_metric_text() + (has_version ? "" : build_metric_text());
+           process.text() + (has_version ? "" : build_metric_text());
   }
 
   metric_sources shown;
+  process_metrics process;
   mutable std::mutex mutex;
   std::function<std::string()> more_text;
   std::array<messages::time_point, 2> scrapes{};  ///< When Prometheus's last two began.

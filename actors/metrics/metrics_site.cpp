@@ -11,7 +11,7 @@ constexpr const char* plain_text_type = "text/plain; charset=utf-8";
 constexpr const char* home_page =
     "<!DOCTYPE html>\n<html lang=\"en\"><title>Starling</title>\n<p>A Starling process that runs. "
     "<a href=\"/metrics\">Its metrics</a> are for Prometheus;\n<a href=\"/healthz\">/healthz</a> "
-    "answers while it runs.\n</html>\n";
+    "answers while its actors do.\n</html>\n";
 
 /// "gzip, deflate" accepts it, and "gzip;q=0" does not.
 bool accepts_gzip(std::string_view encodings) {
@@ -29,7 +29,8 @@ transports::http_response status_page(int status) {
 }
 
 transports::http_response metrics_site(const transports::http_request& request,
-                                       const std::function<std::string()>& metrics, bool ready) {
+                                       const std::function<std::string()>& metrics, bool ready,
+                                       const std::function<std::string()>& health_problem) {
   if (!request.has_valid_host) return status_page(400);
   if (request.method != "GET" && request.method != "HEAD") {
     auto response = request.method == "OPTIONS" ? transports::http_response{204} : status_page(405);
@@ -39,6 +40,10 @@ transports::http_response metrics_site(const transports::http_request& request,
   auto path = request.path.substr(0, request.path.find('#'));
   while (path.size() > 1 && path.ends_with('/')) path.pop_back();
   if (path == "/") return {200, home_page, "text/html; charset=utf-8"};
+  if (health_problem && (path == "/healthz" || path == "/readyz")) {
+    if (const auto problem = health_problem(); !problem.empty())
+      return {503, problem + '\n', plain_text_type};
+  }
   if (path == "/healthz") return {200, "ok\n", plain_text_type};
   if (path == "/readyz") return status_page(ready ? 200 : 503);
   if (path != "/metrics")

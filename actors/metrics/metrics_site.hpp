@@ -5,10 +5,11 @@
 namespace starling::actors {
 
 /// Answers a request to the metrics port: `/`, `/healthz`, `/readyz`, and `/metrics` with what
-/// `metrics` returns.
+/// `metrics` returns. A text from `health_problem` makes `/healthz` and `/readyz` answer 503.
 transports::http_response metrics_site(const transports::http_request& request,
                                        const std::function<std::string()>& metrics,
-                                       bool ready = true);
+                                       bool ready = true,
+                                       const std::function<std::string()>& health_problem = {});
 
 /// A response whose body only repeats its status.
 transports::http_response status_page(int status);

@@ -46,6 +46,7 @@ class connected_hosts final : public host_connections {
     auto left = actors_.wait_for_others(!result.succeeded(), tells && result.succeeded()
                                                                  ? to_msgpack(own->members.front())
                                                                  : std::vector<std::uint8_t>());
+    actors_.throw_if_failed();
     if (tells) result.held_out = with_hosts(*own, left.results, plan_->options.hosts.list);
     if (left.why.empty() || result.succeeded()) return;
     result.stopped_by = result.rounds > 0 ? stop_reason::hosts_gone : stop_reason::quorum_lost;

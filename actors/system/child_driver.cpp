@@ -2,8 +2,10 @@
 
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <csignal>
 #include <cstring>
+#include <thread>
 #include <utility>
 
 #include <fcntl.h>
@@ -128,8 +130,11 @@ child::~child() {
   in_.close();
   if (process_ < 0 || ended()) return;
   ::kill(process_, SIGTERM);
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
   int waited = 0;
-  while (::waitpid(process_, &waited, 0) < 0 && errno == EINTR) {
+  while (::waitpid(process_, &waited, WNOHANG) == 0) {
+    if (std::chrono::steady_clock::now() > deadline) kill_group();
+    std::this_thread::sleep_for(std::chrono::milliseconds(2));
   }
 }
 

@@ -72,6 +72,10 @@ void actors_options(CLI::App& command, actors_case& c) {
   add_count(command, "--fanout", c.fanout, "Number of peers that each node sends to per round", 1,
             nodes_max);
   threads(command, c.threads);
+  command
+      .add_option("--metrics", c.metrics,
+                  "Serve the metrics of the actors at this address meanwhile")
+      ->type_name("HOST:PORT");
 }
 
 void trainers_options(CLI::App& command, trainers_case& c) {

@@ -17,6 +17,7 @@
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
 #include "deploy/cli/process/own_process.hpp"
+#include "deploy/cli/process/service_failure.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "messages/types/attributed_error.hpp"
@@ -95,13 +96,16 @@ int program(int count, char** words, const extensions& own) {
   deploy::filter_terminal_output();
   deploy::explain_uncaught_bad_alloc();
   try {
+    deploy::end_with_failed_service();
     own.install();
-    return run_program(count, words, own);
+    const int status = run_program(count, words, own);
+    return deploy::has_service_failed() ? deploy::exit_failed : status;
   } catch (const missing_module& e) {
     std::cerr << "starling: " << e.what() << '\n';
     return deploy::exit_usage;
   } catch (const std::exception& e) {
-    std::cerr << "starling: " << optimizers::failure_text(e) << '\n';
+    if (!deploy::has_service_failed())
+      std::cerr << "starling: " << optimizers::failure_text(e) << '\n';
     deploy::emit_failure(optimizers::failure_text(e), attribution_of(e));
     return deploy::exit_failed;
   }

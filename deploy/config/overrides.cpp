@@ -12,7 +12,8 @@ namespace {
 constexpr std::string_view prefix = "STARLING_";
 
 /// Variables of the build and the tests, which begin like a section or resemble a key.
-constexpr std::array<std::string_view, 10> unrelated{
+constexpr std::array<std::string_view, 11> unrelated{
+    "STARLING_FAIL_ACTOR",   // a planted fault
     "STARLING_INTERPRETER",  // from the `starling` command of the Python package
     "STARLING_ENVIRONMENT",  // a common name for "staging" or "production"
     "STARLING_DATA",         // `starling node --data`

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "deploy/embedding/session_driver.hpp"
+#include "messages/threads/thread_driver.hpp"
 
 namespace starling {
 
@@ -9,7 +10,7 @@ struct running_swarm::background {
   explicit background(const training& what) : session(what) {
     std::packaged_task<run_result()> task([this] { return session.run(); });
     result = task.get_future();
-    thread = std::jthread(std::move(task));
+    thread = messages::start_thread(std::move(task));
   }
   ~background() { session.stop(); }
 

@@ -8,6 +8,7 @@
 #include "actors/core/jury/defence.hpp"
 #include "actors/core/swarm/growth.hpp"
 #include "deploy/library/whole_run.hpp"
+#include "messages/threads/thread_driver.hpp"
 #include "optimizers/core/models/partial_model.hpp"
 
 namespace starling::deploy {
@@ -33,7 +34,11 @@ run_result swarm_session::run() {
   const std::shared_ptr<swarm_session> ending(
       this, [](swarm_session* self) { self->enter(phase::ended); });
   if (const auto* flag = std::exchange(what.settings_.interrupt, &stopping_)) {
-    watcher = std::jthread([this, flag] {
+    const auto on_failure = [this](const std::exception_ptr& /*problem*/) {
+      stop();
+      return messages::after_failure::end;
+    };
+    watcher = messages::start_thread(on_failure, [this, flag] {
       std::unique_lock lock(mutex_);
       while (phase_ != phase::ended && !*flag)
         changed_.wait_for(lock, std::chrono::milliseconds(20));

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include <caf/blocking_actor.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/core/plan/worker_pool_actor.hpp"
+#include "actors/core/spawn/runtime_driver.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "deploy/embedding/session_driver.hpp"
 
 namespace starling {
@@ -122,31 +122,35 @@ swarm_actor spawn_training(const training& what, caf::actor_system& system,
     if (one) deploy::require_reachable(one.address(), "subscriber");
   }
   const auto session = std::make_shared<deploy::swarm_session>(what, &system);
-  // Not `caf::detached`: CAF 0.17 never ends while its registry holds such an actor.
-  const auto thread = std::make_shared<actors::worker_pool>(system, 1);
-  const session_handle handle =
-      actors::spawn_on<session_actor>(system, thread, session, std::move(subscribers));
+  // The application ends it, by an exit message or by dropping its handles.
+  const auto owner =
+      std::make_shared<actors::actor_owner>(system, actors::owner_options{"the swarm"});
+  const session_handle handle = actors::spawn_actor<session_actor>(
+      *owner,
+      {actors::actor_kind::swarm, actors::on_failure::escalate, actors::actor_start::on_own_thread},
+      session, std::move(subscribers));
   // The run holds no strong reference, so the actor ends when the application drops it.
   const auto send = [address = handle.address()](auto message) {
     caf::anon_send(caf::actor_cast<caf::actor>(address), std::move(message));
   };
   session->observe([send](const round_report& report) { send(swarm_event::round_closed{report}); });
-  const auto run = [send, thread, address = handle.address()](
-                       caf::blocking_actor* self,
-                       const std::shared_ptr<deploy::swarm_session>& own) {
+  const auto run = [send, owner, session] {
     try {
-      send(swarm_event::finished{own->run()});
+      send(swarm_event::finished{session->run()});
     } catch (const invalid_swarm& error) {
       send(error_with(error.key() + ": " + error.what()));
-    } catch (const std::exception& error) {
-      send(error_with(error.what()));
     } catch (...) {
-      send(error_with("an exception of unknown type"));
+      send(error_with(actors::failure_text(std::current_exception())));
     }
-    self->wait_for(address);
-    thread->stop();
+    owner->wait_for_actors();
   };
-  system.spawn(run, session);  // without an argument, CAF 0.17 dereferences a null pointer
+  try {
+    actors::start_thread_in(system, run);
+  } catch (const std::system_error& error) {
+    send(error_with(error.what()));
+    owner->wait_for_actors();
+    throw;
+  }
   return handle;
 }
 

@@ -103,9 +103,11 @@ using trainer_actor =
 
 /// For `swarm::train`. `trainer_of` is called on the swarm's threads whenever a node starts. An
 /// error, the trainer's exit, or no answer within `timeout` crashes the node, which is restarted.
+/// `layout` names the parts of the model, for personal layers.
 [[nodiscard]] external_trainers actor_trainers(
     std::function<trainer_actor(messages::node_id)> trainer_of, const messages::tensor& initial,
-    std::chrono::milliseconds timeout = std::chrono::minutes(10));
+    std::chrono::milliseconds timeout = std::chrono::minutes(10),
+    std::vector<optimizers::parameter_block> layout = {});
 
 /// Lets the messages above pass through CAF's remoting. Both actor systems need it.
 void add_message_types(caf::actor_system_config& config);

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <deque>
 #include <stdexcept>
 #include <utility>
@@ -6,7 +7,8 @@
 #include <caf/send.hpp>
 
 #include "actors/core/external/asynchronous_member_driver.hpp"
-#include "actors/core/supervisor/error_text_actor.hpp"
+#include "actors/core/spawn/error_text_actor.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "deploy/embedding/swarm_actor.hpp"
 
 namespace starling::deploy {
@@ -60,6 +62,7 @@ class trainer_link : public trainer_link_handle::base {
 
   /// A timer or a promise may keep this object for long.
   void on_exit() override {
+    if (fail_state_ == caf::sec::runtime_error) calls_.clear();  // see `failing_with_link`
     for (auto& call : std::exchange(calls_, {})) {  // the monitor must not wait for them
       if (call.done.index() == 1) std::get<1>(call.done)(optimizers::measurement{});
     }
@@ -114,38 +117,78 @@ class trainer_link : public trainer_link_handle::base {
 class actor_member final : public actors::asynchronous_member {
  public:
   actor_member(const trainer_actor& trainer, messages::node_id node, messages::tensor model,
-               std::chrono::milliseconds timeout)
-      : asynchronous_member(std::move(model)) {
+               std::chrono::milliseconds timeout, std::vector<optimizers::parameter_block> layout)
+      : asynchronous_member(std::move(model)), layout_(std::move(layout)) {
     if (!trainer) throw std::invalid_argument("the node's trainer is a null handle");
     deploy::require_reachable(trainer.address(), "trainer");
-    link_ = trainer.home_system().spawn<trainer_link, caf::lazy_init>(trainer, node, timeout);
+    owner_ = std::make_shared<actors::actor_owner>(trainer.home_system(),
+                                                   actors::owner_options{"its connection"});
+    link_ = actors::spawn_actor<trainer_link>(
+        *owner_,
+        {actors::actor_kind::trainer_link, actors::on_failure::escalate,
+         actors::actor_start::with_first_message},
+        trainer, node, timeout);
   }
-  ~actor_member() override { caf::anon_send_exit(link_, caf::exit_reason::user_shutdown); }
+  /// The trainer's system waits for the link. Its scheduler may be busy, so a node must not.
+  ~actor_member() override { owner_->ask_to_end(); }
   actor_member(const actor_member&) = delete;
   actor_member& operator=(const actor_member&) = delete;
 
   void request_fit(messages::round_number round, const messages::tensor& model,
                    reply<fitted> done) const override {
-    caf::anon_send(link_, trainer_call{{round.value, model}, std::move(done)});
+    caf::anon_send(link_,
+                   trainer_call{{round.value, model}, failing_with_link<fitted>(std::move(done))});
   }
   void request_evaluation(messages::round_number round, const messages::tensor& model,
                           reply<optimizers::measurement> done) const override {
-    caf::anon_send(link_, trainer_call{{round.value, model}, std::move(done)});
+    caf::anon_send(link_,
+                   trainer_call{{round.value, model},
+                                failing_with_link<optimizers::measurement>(std::move(done))});
   }
 
+  [[nodiscard]] std::vector<optimizers::parameter_block> layout() const override { return layout_; }
+
  private:
+  /// A request that a failed link drops gets that failure as its answer, which restarts the node.
+  template <class Answer>
+  [[nodiscard]] reply<Answer> failing_with_link(reply<Answer> done) const {
+    const auto drop = [owner = owner_](reply<Answer>* open) {
+      const std::unique_ptr<reply<Answer>> deleted(open);
+      try {
+        if (*open) owner->throw_if_failed();
+      } catch (const std::exception& error) {
+        (*open)(messages::failure{std::string(error.what())});
+      }
+    };
+    const std::shared_ptr<reply<Answer>> open(new reply<Answer>(std::move(done)), drop);
+    return [open](auto given) { std::exchange(*open, nullptr)(std::move(given)); };
+  }
+
+  std::vector<optimizers::parameter_block> layout_;
+  std::shared_ptr<actors::actor_owner> owner_;
   trainer_link_handle link_;
 };
 
 }  // namespace
 
 external_trainers actor_trainers(std::function<trainer_actor(messages::node_id)> trainer_of,
-                                 const messages::tensor& initial,
-                                 std::chrono::milliseconds timeout) {
+                                 const messages::tensor& initial, std::chrono::milliseconds timeout,
+                                 std::vector<optimizers::parameter_block> layout) {
   if (initial.empty() || initial.precision() != messages::precision::float32)
     throw invalid_swarm("model", "the initial model must hold at least one number, as float32");
-  const auto make = [trainer_of = std::move(trainer_of), initial, timeout](messages::node_id node) {
-    return std::make_unique<actor_member>(trainer_of(node), node, initial, timeout);
+  std::size_t covered = 0;
+  const auto follows = [&covered](const optimizers::parameter_block& block) {
+    return block.offset == std::exchange(covered, covered + block.size());
+  };
+  if (!layout.empty() && (!std::ranges::all_of(layout, follows) || covered != initial.size())) {
+    throw invalid_swarm("model",
+                        "the blocks of the layout must follow each other from offset 0, "
+                        "and cover the " +
+                            std::to_string(initial.size()) + " numbers of the initial model");
+  }
+  const auto make = [trainer_of = std::move(trainer_of), initial, timeout,
+                     layout = std::move(layout)](messages::node_id node) {
+    return std::make_unique<actor_member>(trainer_of(node), node, initial, timeout, layout);
   };
   return {.make = make, .initial = initial};
 }

@@ -51,6 +51,12 @@ groups:
         expr: increase(starling_host_connection_failures_total{reason!="unreachable"}[10m]) > 3
         labels: {severity: warning}
         annotations: {summary: "Connections fail: {{ $labels.reason }}."}
+      - alert: StarlingMailboxGrows
+        expr: >
+          starling_actor_mailbox_length > 1000 and min_over_time(starling_actor_mailbox_length[5m])
+          > max_over_time(starling_actor_mailbox_length[5m] offset 10m)
+        labels: {severity: warning}
+        annotations: {summary: "The {{ $labels.kind }} actors get more messages than they handle."}
   # Not every deployment has these metrics.
   - name: starling-features
     rules:

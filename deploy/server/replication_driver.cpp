@@ -12,6 +12,7 @@
 #include "deploy/server/api/web_client_driver.hpp"
 #include "deploy/server/api/web_json.hpp"
 #include "deploy/server/api/web_server_driver.hpp"
+#include "messages/threads/thread_driver.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {
@@ -127,7 +128,11 @@ replicator::replicator(const options& wanted, const teller& tell) : above_(wante
              said = signed_by(messages::to_hex(self->id().bytes()), "list", list);
   std::list<approved_machine> left;
   for (const auto& [peer, address] : said.at("machines").items()) left.push_back({peer, address});
-  courier_ = std::jthread([=, this](const std::stop_token& stop) mutable {
+  const auto on_failure = [tell](const std::exception_ptr& problem) {
+    tell(std::string("warning: no more copies are made: ") + messages::text_of(problem));
+    return messages::after_failure::end;
+  };
+  courier_ = messages::start_thread(on_failure, [=, this](const std::stop_token& stop) mutable {
     for (unsigned tick = 0; !left.empty() && !stop.stop_requested(); ++tick) {
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
       if (!grown_ || tick % 20 != 0) continue;

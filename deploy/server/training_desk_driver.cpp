@@ -4,6 +4,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/whole_run.hpp"
+#include "messages/threads/thread_driver.hpp"
 #include "optimizers/core/machine/memory.hpp"
 
 namespace starling::deploy {
@@ -124,7 +125,17 @@ void training_desk::launch(const swarm_file& file, training_record record, bool 
   site_.begun(file.options, all->described());
   stopping_ = false;
   running_ = true;
-  trainer_ = std::thread([this, all = std::move(all)] { train(*all); });
+  const auto on_failure = [this](const std::exception_ptr& problem) {
+    running_ = false;
+    tell(run_news::kind::problem, messages::text_of(problem));
+    return messages::after_failure::end;
+  };
+  try {
+    trainer_ = messages::start_thread(on_failure, [this, all = std::move(all)] { train(*all); });
+  } catch (const std::system_error&) {
+    running_ = false;
+    throw;
+  }
 }
 
 void training_desk::train(whole_run& all) {

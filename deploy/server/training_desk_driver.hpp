@@ -56,7 +56,7 @@ class training_desk {
   aggregation_options belief_;
   run_control control_;
   std::atomic<bool> running_{false}, stopping_{false};
-  std::thread trainer_;
+  std::jthread trainer_;
 };
 
 }  // namespace starling::deploy

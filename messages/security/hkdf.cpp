@@ -12,7 +12,8 @@ namespace {
 class hmac {
  public:
   explicit hmac(std::span<const std::byte> key) {
-    crypto_auth_hmacsha256_init(&state_, sodium_bytes(key), key.size());
+    const unsigned char none = 0;  // libsodium forbids null, even for an empty key
+    crypto_auth_hmacsha256_init(&state_, key.empty() ? &none : sodium_bytes(key), key.size());
   }
   hmac(const hmac&) = delete;
   hmac& operator=(const hmac&) = delete;

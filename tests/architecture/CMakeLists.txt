@@ -1,6 +1,6 @@
 # The rules of the house, held as tests.
 set(check ${CMAKE_CURRENT_SOURCE_DIR}/check.py)
-foreach(rule includes directions cores sizes names finished readmes commands
+foreach(rule includes directions cores owners sizes names finished readmes commands
     modules program_layers snippets formatted)
   add_test(NAME "architecture: ${rule}" COMMAND ${check} ${PROJECT_SOURCE_DIR} ${rule})
   set_tests_properties("architecture: ${rule}" PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 120)

@@ -76,6 +76,19 @@ EXCEPTIONS = {
         "OpenBLAS takes its kernel from the environment",
 }
 
+# What starts an actor, a thread or a process, and the only files that may. Benchmarks also start
+# bare ones, to compare with. std::async is allowed: its future joins it and takes its exception.
+STARTS = {
+    "an actor": (r"\bspawn(_class|_functor|_in_groups?)?\s*<|system\w*(\(\))?(\.|->)spawn\b"
+                 r"|\bself->spawn\b|\bmake_actor<|\bset_exception_handler\b",
+                 {"actors/core/spawn/spawn_actor.hpp"}),
+    "a thread": (r"\bstd::thread\b(?!::)|\bstd::jthread\s*(\w+\s*)?[({]|\bpthread_create\b"
+                 r"|\b(threads?|workers?|others)_?(\(|\.emplace_back\()\[",
+                 {"messages/threads/thread_driver.hpp"}),
+    "a process": (r"(?<![\w.>])(v?fork|posix_spawnp?|popen)\(|\bstd::system\(",
+                  {"actors/system/child_driver.cpp", "actors/simulator/seed_process_driver.cpp"}),
+}
+
 COLUMNS_MAX = 100
 FUNCTION_LINES_MAX = 70
 NAMES_REFUSED = {"util", "utils", "helper", "helpers", "common", "manager", "misc"}
@@ -198,6 +211,19 @@ def cores(tree):
                 yield f"{path}:{line}: a core neither reads files nor prints: `{code.strip()}`"
 
 
+def owners(tree):
+    """Actors, threads and processes start only in the functions that give them an owner."""
+    for path, text in tree.items():
+        if not is_code(path) or top(path) not in LIBRARY_FOLDERS:
+            continue
+        for what, (pattern, allowed) in STARTS.items():
+            if path in allowed or path.startswith("deploy/experiments/bench/"):
+                continue
+            for line, code in numbered(text):
+                if re.search(pattern, code.partition("//")[0]):
+                    yield f"{path}:{line}: starts {what} without an owner: `{code.strip()}`"
+
+
 def sizes(tree):
     """Lines and functions stay short."""
     for path, text in tree.items():
@@ -291,5 +317,5 @@ def formatted(tree, root="."):
 
 
 RULES = {rule.__name__: rule for rule in
-         (includes, directions, cores, sizes, names, finished, readmes, commands,
+         (includes, directions, cores, owners, sizes, names, finished, readmes, commands,
           modules, program_layers, snippets, formatted)}

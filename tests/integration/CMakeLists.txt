@@ -58,6 +58,16 @@ if(TARGET starling)
     attack_test.py ${program} ${source} GROUP slow)
   starling_script_test("integration: a Prometheus server scrapes a swarm"
     prometheus_test.py ${program} ${source}/examples/quickstart.yaml TIMEOUT 300)
+  starling_script_test("integration: an actor of each kind fails in a run, a host or a job server"
+    supervision/failures_test.py ${program} Programs GROUP slow)
+  starling_script_test("integration: actors of a federation fail or hang, and decisions say so"
+    supervision/failures_test.py ${program} Federation GROUP slow)
+  starling_script_test("integration: servers are short of threads, descriptors, memory and disk"
+    supervision/shortages_test.py ${program} GROUP federation TIMEOUT 900)
+  if(TARGET starling_python AND NOT STARLING_SANITIZE)
+    starling_script_test("integration: Prometheus alerts on the mailbox of a slow aggregator"
+      supervision/mailbox_alert_test.py ${PROJECT_BINARY_DIR}/python GROUP slow)
+  endif()
   starling_script_test("integration: a swarm that spans processes does what it does in one"
     hosts_test.py ${program} TIMEOUT 900 GROUP slow)
   starling_script_test(

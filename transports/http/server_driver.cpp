@@ -4,6 +4,7 @@
 
 #include <csignal>
 
+#include "messages/threads/thread_driver.hpp"
 #include "transports/http/connection_driver.hpp"
 #include "transports/ip/last_descriptors_driver.hpp"
 
@@ -37,15 +38,13 @@ void raise_open_files_limit() {
 void event_loop::grow_to(std::size_t thread_count) {
   const auto run = [this] {
     const auto keep_running = boost::asio::make_work_guard(context);
-    while (!context.stopped()) {
-      try {
-        context.run();
-      } catch (const std::exception&) {
-        // Memory ran out for one connection; the others are still served.
-      }
-    }
+    context.run();
   };
-  while (threads.size() < thread_count) threads.emplace_back(run);
+  // Memory has run out for one connection; the others are still served.
+  const auto go_on = [](const std::exception_ptr& /*problem*/) {
+    return messages::after_failure::restart;
+  };
+  while (threads.size() < thread_count) threads.push_back(messages::start_thread(go_on, run));
 }
 
 void event_loop::stop() {

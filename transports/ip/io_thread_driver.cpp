@@ -9,11 +9,12 @@
 
 #include <algorithm>
 #include <cctype>
-#include <csignal>
+#include <cstdio>
 #include <future>
 #include <mutex>
 #include <optional>
-#include <thread>
+
+#include "messages/threads/thread_driver.hpp"
 
 namespace starling::transports {
 
@@ -31,12 +32,12 @@ struct running_context {
       boost::asio::make_work_guard(context);
 
   running_context() {
-    sigset_t all;
-    sigset_t before;
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before);
-    std::thread([this] { context.run(); }).detach();
-    pthread_sigmask(SIG_SETMASK, &before, nullptr);
+    // The other connections go on. The one whose step is lost closes when it is found silent.
+    const auto on_failure = [](const std::exception_ptr& problem) {
+      std::fprintf(stderr, "starling: a connection has failed: %s\n", messages::text_of(problem));
+      return messages::after_failure::restart;
+    };
+    messages::start_process_thread(on_failure, [this] { context.run(); });
   }
 };
 
@@ -71,11 +72,17 @@ void do_on_io_thread(const std::function<void()>& what) {
   auto& context = io_thread();
   if (context.get_executor().running_in_this_thread()) return what();
   std::promise<void> done;
+  messages::first_failure failure;
   boost::asio::post(context, [&] {
-    what();
+    try {
+      what();
+    } catch (const std::exception&) {
+      failure.record(std::current_exception());
+    }
     done.set_value();
   });
   done.get_future().wait();
+  failure.rethrow_if_any();
 }
 
 messages::result<boost::asio::ip::address, std::string> address_of(const endpoint& at) {

@@ -12,6 +12,7 @@
 #include <csignal>
 #include <thread>
 
+#include "messages/threads/thread_driver.hpp"
 #include "transports/channel/now_driver.hpp"
 #include "transports/channel/traits.hpp"
 
@@ -69,12 +70,17 @@ void shm_session::start(void* block, int socket, unsigned side) {
     in_ = std::make_unique<ring_reader>(block_->positions[1 - side], block_->rings[1 - side]);
     started_ = true;
   }
-  sigset_t all;
-  sigset_t before;
-  sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &before);
-  std::thread([me = self()] { me->run(); }).detach();
-  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  // The process owns it, because a session goes on sending after its channel is destroyed.
+  const auto close = [this](const std::exception_ptr& problem) {
+    ::shutdown(socket_, SHUT_RDWR);
+    say_closed(messages::text_of(problem));
+    return messages::after_failure::end;
+  };
+  try {
+    messages::start_process_thread(close, [me = self()] { me->run(); });
+  } catch (const std::system_error&) {
+    close(std::current_exception());
+  }
 }
 
 void shm_session::fail(std::string why) {

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 
+#include "messages/threads/thread_driver.hpp"
 #include "transports/nat/gateway/gateway_lease.hpp"
 
 namespace starling::transports {
@@ -204,7 +205,14 @@ class upnp_asker final : public asker {
 }  // namespace
 
 gateway_mapping::gateway_mapping(std::uint16_t port, found on_found)
-    : port_(port), on_found_(std::move(on_found)), thread_([this] { run(); }) {}
+    : port_(port),
+      on_found_(std::move(on_found)),
+      thread_(messages::start_thread(
+          [this](const std::exception_ptr& /*problem*/) {
+            return ended_within(longest_pause) ? messages::after_failure::end
+                                               : messages::after_failure::restart;
+          },
+          [this] { run(); })) {}
 
 gateway_mapping::~gateway_mapping() {
   {

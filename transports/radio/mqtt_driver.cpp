@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "messages/threads/thread_driver.hpp"
 #include "transports/radio/mosquitto_driver.hpp"
 
 namespace starling::transports {
@@ -20,7 +21,8 @@ class mqtt_line final : public byte_pipe {
       : address_(std::move(address)),
         options_(std::move(options)),
         format_(address_, options_.radio),
-        thread_([this] { run(); }) {}
+        thread_(messages::start_thread([this](const auto& problem) { return recover(problem); },
+                                       [this] { run(); })) {}
   ~mqtt_line() override {
     {
       const std::scoped_lock lock(mutex_);
@@ -74,11 +76,25 @@ class mqtt_line final : public byte_pipe {
     }
   }
 
+  messages::after_failure recover(const std::exception_ptr& problem) {
+    std::unique_lock lock(mutex_);
+    add_problem("no connection to " + address_.broker() +
+                ", retrying: " + messages::text_of(problem));
+    return changed_.wait_for(lock, retry_max, [this] { return stopping_; })
+               ? messages::after_failure::end
+               : messages::after_failure::restart;
+  }
+
   /// Serves one connection until it ends or the line closes. Returns whether it was ever usable.
   bool serve_connection() {
     mosquitto_connection connection(
         {address_, options_.login, options_.password, format_.uplink_topic(), format_.error_topic(),
          [this](std::string_view topic, std::string_view message) { receive(topic, message); }});
+    const auto forget = [](mqtt_line* line) {  // also after an exception
+      const std::scoped_lock lock(line->mutex_);
+      line->connection_ = nullptr;
+    };
+    const std::unique_ptr<mqtt_line, decltype(forget)> forgets(this, forget);
     for (bool ended = false; !ended; changed_.notify_all()) {
       const auto error = connection.serve(stop_check_interval);
       const std::scoped_lock lock(mutex_);
@@ -127,7 +143,7 @@ class mqtt_line final : public byte_pipe {
   std::set<std::string> known_problems_;
   std::vector<std::string> new_problems_;
   bool stopping_ = false;
-  std::thread thread_;  ///< Last, because it uses all other members.
+  std::jthread thread_;  ///< Last, because it uses all other members.
 };
 
 }  // namespace

@@ -4,7 +4,7 @@
 #include <exception>
 
 #include "actors/core/plan/run_clock_actor.hpp"
-#include "optimizers/core/machine/memory.hpp"
+#include "actors/core/spawn/owned_actor.hpp"
 
 namespace starling::actors {
 
@@ -14,18 +14,7 @@ conspiracy_actor::conspiracy_actor(caf::actor_config& config, std::shared_ptr<co
       plan_(std::move(shared)),
       core_(plan_),
       members_(std::move(members)),
-      monitor_(std::move(monitor)) {
-  set_exception_handler([this](std::exception_ptr& problem) -> caf::error {
-    try {
-      std::rethrow_exception(problem);
-    } catch (const std::exception& e) {
-      fail(optimizers::failure_text(e));
-    } catch (...) {
-      fail("an exception of unknown type");
-    }
-    return caf::make_error(caf::sec::runtime_error);
-  });
-}
+      monitor_(std::move(monitor)) {}
 
 conspiracy_actor::behavior_type conspiracy_actor::make_behavior() {
   return {
@@ -52,16 +41,13 @@ void conspiracy_actor::step(Step&& run) {
   wake_after<conspiracy_handle>(*this, *plan_, std::max(*next - now, messages::duration{}));
 }
 
-void conspiracy_actor::fail(const std::string& why) {
+/// It is never restarted: the nodes that depend on it count as failed.
+void conspiracy_actor::on_exception(const std::exception_ptr& problem) {
+  const auto why = failure_text(problem);
   const auto nodes = static_cast<std::uint32_t>(plan_->options.nodes);
   for (std::uint32_t i = 0; i < nodes; ++i) {
     if (plan_->lies({i})) send(monitor_, member_gone{{i}, why});
   }
-}
-
-caf::resumable::resume_result conspiracy_actor::resume(caf::execution_unit* worker,
-                                                       std::size_t messages_max) {
-  return resume_on_workers(*this, *plan_, worker, messages_max);
 }
 
 }  // namespace starling::actors

@@ -20,8 +20,7 @@ class conspiracy_actor : public conspiracy_handle::base {
                    std::shared_ptr<const directory> members, monitor_handle monitor);
 
   behavior_type make_behavior() override;
-  caf::resumable::resume_result resume(caf::execution_unit* worker,
-                                       std::size_t messages_max) override;
+  void on_exception(const std::exception_ptr& problem);
 
   /// What a snapshot holds of it; see actors/core/checkpoint/archive.hpp.
   static auto saved_fields(auto& self) { return std::tie(self.core_, self.armed_); }
@@ -29,7 +28,6 @@ class conspiracy_actor : public conspiracy_handle::base {
  private:
   template <class Step>
   void step(Step&& run);
-  void fail(const std::string& why);
 
   std::shared_ptr<const plan> plan_;
   conspiracy core_;

@@ -2,6 +2,8 @@
 
 #include <atomic>
 
+#include "messages/threads/thread_driver.hpp"
+
 namespace starling::actors {
 
 /// The parts of one call.
@@ -10,11 +12,16 @@ class thread_workers::job {
   job(std::size_t count, const std::function<void(std::size_t)>& part)
       : count_(count), part_(part) {}
 
-  /// Does parts until all have been begun.
-  void work() {
+  /// Does parts until all have been begun, or one has thrown.
+  void work() try {
     for (std::size_t i = next_++; i < count_; i = next_++) part_(i);
+  } catch (...) {
+    next_ = count_;
+    if (!std::current_exception()) throw;  // pthread_exit, as when Python ends
+    failure.record(std::current_exception());
   }
 
+  messages::first_failure failure;
   std::size_t helpers = 0;  ///< At work on it; guarded by the pool's mutex.
 
  private:
@@ -25,7 +32,9 @@ class thread_workers::job {
 
 thread_workers::thread_workers(std::size_t threads) {
   for (std::size_t i = 1; i < threads; ++i) {
-    others_.emplace_back([this](const std::stop_token& stop) { help(stop); });
+    others_.push_back(messages::start_thread(
+        [](const std::exception_ptr& /*problem*/) { return messages::after_failure::end; },
+        [this](const std::stop_token& stop) { help(stop); }));
   }
 }
 
@@ -40,6 +49,7 @@ void thread_workers::each(std::size_t count, const std::function<void(std::size_
   std::unique_lock lock(mutex_);
   std::erase(open_, &own);
   left_.wait(lock, [&] { return own.helpers == 0; });
+  own.failure.rethrow_if_any();
 }
 
 void thread_workers::help(const std::stop_token& stop) const {

@@ -18,6 +18,7 @@ class thread_workers final : public aggregation::kernels::workers {
  public:
   /// Requires threads ≥ 1. Throws std::system_error where the system refuses that many.
   explicit thread_workers(std::size_t threads);
+  /// Throws what a part has thrown, on whichever thread.
   void each(std::size_t count, const std::function<void(std::size_t)>& part) const override;
 
  private:

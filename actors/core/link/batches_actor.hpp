@@ -1,6 +1,7 @@
 #pragma once
 
 #include <deque>
+#include <optional>
 
 #include <caf/resumable.hpp>
 
@@ -12,13 +13,21 @@ namespace starling::actors {
 /// A link that also takes `wake_up`: there are letters in its batch.
 using batch_link_handle = link_handle::extend<caf::reacts_to<wake_up>>;
 
+/// What a link needs of its receivers to run them. The prefetching functions accept null.
+struct direct_receivers {
+  void (*prefetch_actor)(const member_handle&);
+  void (*prefetch_core)(const member_handle&);  ///< What a step reads through the actor's pointers.
+  /// False: the receiver is busy, and must be sent the letter.
+  bool (*hear_if_idle)(const member_handle&, const messages::letter&, caf::execution_unit&);
+};
+
 /// What waits for the actors that all members send to: the monitor and the direct links. The first
 /// item of a batch wakes its actor. Virtual time uses none, because a snapshot reads the mailboxes.
 struct message_batches {
   static constexpr std::size_t receivers_in_a_row = 2048;
 
   struct direct_link {
-    batch_queue<messages::letter> letters;
+    batch_queue<messages::letter> letters{actor_kind::link};
     batch_link_handle actor;
   };
 
@@ -28,12 +37,10 @@ struct message_batches {
     return links[receiver.value / receivers_in_a_row % links.size()];
   }
 
-  batch_queue<member_report> reports;
+  batch_queue<member_report> reports{actor_kind::monitor};
   std::deque<direct_link> links;  ///< As `wiring::direct_links`.
-  /// A link gives its receivers their turn itself, while their letters are in its core's cache.
-  bool links_resume_receivers = false;
-  /// With that: begins to load what a receiver's step will read.
-  void (*prefetch_receiver)(const caf::resumable&) = nullptr;
+  /// With these, a link runs its receivers itself, while their letters are in its core's cache.
+  std::optional<direct_receivers> receivers;
 };
 
 }  // namespace starling::actors

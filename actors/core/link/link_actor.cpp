@@ -1,10 +1,12 @@
 #include "actors/core/link/link_actor.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/link/receiver_turns_actor.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "messages/codec/encoded_size.hpp"
 #include "messages/types/tensor_prefetch.hpp"
 #include "transports/emulation/emulated_link.hpp"
@@ -12,6 +14,8 @@
 namespace starling::actors {
 
 namespace {
+
+constexpr std::size_t receivers_per_group = 8;
 
 /// In a large swarm no receiver is in the cache. Loading many at once overlaps the waits.
 void prefetch_mailbox(const member_handle& member) {
@@ -30,8 +34,14 @@ link_actor::link_actor(caf::actor_config& config, std::unique_ptr<transports::li
     : batch_link_handle::base(config),
       link_(std::move(link)),
       wires_(std::move(wires)),
-      batch_(batch) {
-  escalate_exceptions(*this, *wires_->failure);
+      batch_(batch) {}
+
+batch_link_handle spawn_link(const std::shared_ptr<const wiring>& wires,
+                             std::unique_ptr<transports::link> link,
+                             batch_queue<messages::letter>* batch) {
+  return spawn_actor<link_actor>(
+      *wires->owner, {actor_kind::link, on_failure::escalate, actor_start::with_first_message},
+      std::move(link), wires, batch);
 }
 
 link_actor::behavior_type link_actor::make_behavior() {
@@ -55,11 +65,11 @@ void link_actor::carry(messages::letter& what) {
 
 void link_actor::carry_batch() {
   auto blocks = batch_->take();
-  std::vector<std::pair<std::uint32_t, messages::letter*>> due;
+  std::vector<addressed_letter> due;
   const auto add = [&due](auto& letters) {
     for (auto& what : letters) due.emplace_back(what.to.value, &what);
   };
-  if (!wires_->batches->links_resume_receivers) {
+  if (!wires_->batches->receivers) {
     std::ranges::for_each(blocks, add);
     return deliver(due, nullptr);
   }
@@ -81,17 +91,17 @@ void link_actor::carry_batch() {
 
 /// Delivers in the order of the receivers, who then run in the order in which they lie in memory.
 /// The letters to one receiver keep their order.
-void link_actor::deliver(std::vector<std::pair<std::uint32_t, messages::letter*>>& due,
-                         receiver_turns* turns) {
+void link_actor::deliver(std::vector<addressed_letter>& due, receiver_turns* turns) {
+  batch_->count_as_handled(due.size());
   std::uint64_t bytes = 0;
   for (const auto& entry : due) bytes += messages::encoded_size(*entry.second);
   wires_->shared->counters->bytes_sent.fetch_add(bytes, std::memory_order_relaxed);
   std::ranges::stable_sort(due, {}, [](const auto& entry) { return entry.first; });
-  constexpr std::size_t group = 8;
-  for (std::size_t first = 0; first < due.size(); first += group) {
+  if (turns != nullptr) return run_receivers(due, *turns);
+  for (std::size_t first = 0; first < due.size(); first += receivers_per_group) {
     wires_->members->read([&](const std::vector<member_handle>& members) {
-      for (auto i = first; i < std::min(first + group, due.size()); ++i) {
-        const auto later = due[std::min(i + group, due.size() - 1)].first;
+      for (auto i = first; i < std::min(first + receivers_per_group, due.size()); ++i) {
+        const auto later = due[std::min(i + receivers_per_group, due.size() - 1)].first;
         if (later < members.size()) prefetch_mailbox(members[later]);
         auto& what = *due[i].second;
         if (const auto* update = std::get_if<messages::model_update>(&what.what))
@@ -99,18 +109,49 @@ void link_actor::deliver(std::vector<std::pair<std::uint32_t, messages::letter*>
         if (const auto* host = host_of(what)) {
           send(*host, std::move(what));
         } else if (what.to.value < members.size() && members[what.to.value]) {
-          members[what.to.value]->eq_impl(caf::make_message_id(), nullptr, turns, std::move(what));
+          members[what.to.value]->eq_impl(caf::make_message_id(), nullptr, nullptr,
+                                          std::move(what));
         }
       }
     });
-    if (turns != nullptr) turns->resume_receivers(wires_->batches->prefetch_receiver);
+  }
+}
+
+/// The actors of the next group are loaded while those of this one run.
+void link_actor::run_receivers(std::span<const addressed_letter> due, receiver_turns& turns) {
+  const auto& nodes = *wires_->batches->receivers;
+  std::array<member_handle, receivers_per_group> receivers;
+  for (std::size_t first = 0; first < due.size(); first += receivers_per_group) {
+    const auto size = std::min(receivers_per_group, due.size() - first);
+    wires_->members->read([&](const std::vector<member_handle>& members) {
+      for (std::size_t i = 0; i < size; ++i) {
+        const auto to = due[first + i].first;
+        receivers[i] = to < members.size() ? members[to] : member_handle();
+      }
+      for (auto i = first + receivers_per_group;
+           i < std::min(first + 2 * receivers_per_group, due.size()); ++i) {
+        if (due[i].first < members.size()) nodes.prefetch_actor(members[due[i].first]);
+        __builtin_prefetch(due[i].second);
+      }
+    });
+    for (std::size_t i = 0; i < size; ++i) {
+      nodes.prefetch_core(receivers[i]);
+      if (const auto* update = std::get_if<messages::model_update>(&due[first + i].second->what))
+        prefetch_storage(update->parameters);
+    }
+    for (std::size_t i = 0; i < size; ++i) {
+      if (!receivers[i]) continue;
+      auto what = std::move(*due[first + i].second);
+      if (!nodes.hear_if_idle(receivers[i], what, turns))
+        receivers[i]->eq_impl(caf::make_message_id(), nullptr, &turns, std::move(what));
+    }
   }
 }
 
 /// Gives way to the other links after each round.
 caf::resumable::resume_result link_actor::resume(caf::execution_unit* worker,
                                                  std::size_t messages_max) {
-  const bool takes_turns = batch_ != nullptr && wires_ && wires_->batches->links_resume_receivers;
+  const bool takes_turns = batch_ != nullptr && wires_ && wires_->batches->receivers;
   return batch_link_handle::base::resume(worker, takes_turns ? 1 : messages_max);
 }
 

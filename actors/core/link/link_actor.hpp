@@ -3,6 +3,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include <caf/typed_event_based_actor.hpp>
@@ -35,11 +36,13 @@ class link_actor : public batch_link_handle::base {
   slow_transfers& transfers() { return transfers_; }
 
  private:
+  using addressed_letter = std::pair<std::uint32_t, messages::letter*>;
+
   void carry(messages::letter& what);
   void carry_batch();
   /// `due`: with their receivers. Without `turns`, the scheduler runs these.
-  void deliver(std::vector<std::pair<std::uint32_t, messages::letter*>>& due,
-               receiver_turns* turns);
+  void deliver(std::vector<addressed_letter>& due, receiver_turns* turns);
+  void run_receivers(std::span<const addressed_letter> due, receiver_turns& turns);
   /// Null if the receiver lives in this process.
   [[nodiscard]] const link_handle* host_of(const messages::letter& what) const;
   template <class Handle>
@@ -51,5 +54,10 @@ class link_actor : public batch_link_handle::base {
   std::map<messages::round_number, std::deque<messages::letter>> by_round_;
   slow_transfers transfers_;
 };
+
+/// `link`: null for direct delivery.
+batch_link_handle spawn_link(const std::shared_ptr<const wiring>& wires,
+                             std::unique_ptr<transports::link> link,
+                             batch_queue<messages::letter>* batch = nullptr);
 
 }  // namespace starling::actors

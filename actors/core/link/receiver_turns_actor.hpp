@@ -1,7 +1,6 @@
 #pragma once
 
 #include <utility>
-#include <vector>
 
 #include <caf/actor_system.hpp>
 #include <caf/execution_unit.hpp>
@@ -10,47 +9,39 @@
 
 namespace starling::actors {
 
-/// Runs the nodes that a link wakes on the link's own thread, while their messages are in its
-/// cache. In the scheduler's queue they would wait behind the whole swarm, and so would the monitor
-/// with all the reports. Each job holds a reference to its actor.
+/// The context of the nodes that a link runs on its own thread. If they wake the monitor, the link
+/// runs that too: in the scheduler's queue it would wait behind the whole swarm, with all reports.
 class receiver_turns final : public caf::execution_unit {
  public:
   receiver_turns(caf::execution_unit& worker, caf::abstract_actor* monitor)
       : execution_unit(&worker.system()),
         worker_(&worker),
         monitor_(dynamic_cast<caf::resumable*>(monitor)) {}
+  /// After an exception, the monitor must still end the run.
+  ~receiver_turns() override {
+    if (has_woken_monitor_) worker_->exec_later(monitor_);
+  }
+  receiver_turns(const receiver_turns&) = delete;
+  receiver_turns& operator=(const receiver_turns&) = delete;
 
   void exec_later(caf::resumable* job) override {
     if (job == monitor_) {
       has_woken_monitor_ = true;
-    } else if (is_resuming_) {
-      worker_->exec_later(job);
     } else {
-      receivers_.push_back(job);
+      worker_->exec_later(job);
     }
-  }
-  void resume_receivers(void (*prefetch)(const caf::resumable&)) {
-    for (const auto* job : receivers_) prefetch(*job);
-    is_resuming_ = true;
-    for (auto* job : receivers_) resume(job, *this);
-    receivers_.clear();
-    is_resuming_ = false;
   }
   /// Must be the last call.
   void resume_monitor() {
-    if (std::exchange(has_woken_monitor_, false)) resume(monitor_, *worker_);
+    if (!std::exchange(has_woken_monitor_, false)) return;
+    const auto result = monitor_->resume(worker_, system().scheduler().max_throughput());
+    result == caf::resumable::resume_later ? worker_->exec_later(monitor_)
+                                           : intrusive_ptr_release(monitor_);
   }
 
  private:
-  void resume(caf::resumable* job, caf::execution_unit& context) {
-    const auto result = job->resume(&context, system().scheduler().max_throughput());
-    result == caf::resumable::resume_later ? worker_->exec_later(job) : intrusive_ptr_release(job);
-  }
-
   caf::execution_unit* worker_;
-  caf::resumable* monitor_;
-  std::vector<caf::resumable*> receivers_;
-  bool is_resuming_ = false;
+  caf::resumable* monitor_;  ///< Holds a reference once it is woken.
   bool has_woken_monitor_ = false;
 };
 

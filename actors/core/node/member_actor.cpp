@@ -10,7 +10,6 @@
 #include "actors/core/plan/run_clock_actor.hpp"
 #include "actors/core/reports/member_observer.hpp"
 #include "messages/codec/encoded_size.hpp"
-#include "optimizers/core/machine/memory.hpp"
 
 namespace starling::actors {
 
@@ -40,34 +39,35 @@ void note_message_size(const plan& shared, std::uint64_t bytes) {
 template <class Core>
 member_actor<Core>::member_actor(caf::actor_config& config, Core core, messages::node_id id,
                                  std::shared_ptr<const wiring> wires)
-    : member_handle::base(config), core_(std::move(core)), id_(id), wires_(std::move(wires)) {
-  set_exception_handler([this](std::exception_ptr& problem) -> caf::error {
-    try {
-      std::rethrow_exception(problem);
-    } catch (const std::exception& e) {
-      if (const auto& observer = wires_->shared->observer) observer->on_crash(id_, e);
-      return caf::make_error(caf::sec::runtime_error, optimizers::failure_text(e));
-    } catch (...) {
-      return caf::make_error(caf::sec::runtime_error, std::string("an exception of unknown type"));
+    : member_handle::base(config), core_(std::move(core)), id_(id), wires_(std::move(wires)) {}
+
+template <class Core>
+void member_actor<Core>::on_exception(const std::exception_ptr& problem) try {
+  if (wires_->shared->observer) std::rethrow_exception(problem);
+} catch (const std::exception& error) {
+  wires_->shared->observer->on_crash(id_, error);
+} catch (...) {
+  return;  // it has nothing to tell
+}
+
+template <class Core>
+void member_actor<Core>::hear(const messages::letter& what) {
+  trace(*wires_->shared, clock(), id_, what.what.index(), what.from.value);
+  if (const auto& observer = wires_->shared->observer) observer->on_receive(what);
+  step([&](auto now, effects& out) {
+    // A parent on another host may call before this one has begun.
+    if (!started_ && wires_->shared->graph->parent(id_) == what.from) {
+      started_ = true;
+      core_.start(now, out);
     }
+    core_.hear(what, now, out);
   });
 }
 
 template <class Core>
 auto member_actor<Core>::make_behavior() -> behavior_type {
   return {
-      [this](messages::letter& what) {
-        trace(*wires_->shared, clock(), id_, what.what.index(), what.from.value);
-        if (const auto& observer = wires_->shared->observer) observer->on_receive(what);
-        step([&](auto now, effects& out) {
-          // A parent on another host may call before this one has begun.
-          if (!started_ && wires_->shared->graph->parent(id_) == what.from) {
-            started_ = true;
-            core_.start(now, out);
-          }
-          core_.hear(what, now, out);
-        });
-      },
+      [this](messages::letter& what) { hear(what); },
       [this](wake_up) {
         if (armed_ && clock().now() >= *armed_) armed_.reset();
         step([&](auto now, effects& out) {
@@ -83,19 +83,13 @@ auto member_actor<Core>::make_behavior() -> behavior_type {
   };
 }
 
-/// In a large swarm a member has left the cache since its last turn. Loading all of it at once is
-/// faster than missing one line after the other.
 template <class Core>
 auto member_actor<Core>::resume(caf::execution_unit* worker, std::size_t messages_max)
     -> caf::resumable::resume_result {
-  constexpr std::size_t cache_line_bytes = 64;
-  const auto* bytes = reinterpret_cast<const char*>(this);
-  for (std::size_t at = 0; at < sizeof(*this); at += cache_line_bytes) {
-    __builtin_prefetch(bytes + at);
-  }
+  prefetch();
   // A single node waits for nobody, and would keep the monitor off the only thread.
   if (wires_->shared->graph->members() == 1) messages_max = 1;
-  return resume_on_workers(*this, *wires_->shared, worker, messages_max);
+  return member_handle::base::resume(worker, messages_max);
 }
 
 template <class Core>
@@ -215,7 +209,7 @@ const link_handle& member_actor<Core>::link(std::size_t slot) {
   auto& handle = own[slot];
   if (!handle) {
     auto behaviour = wires_->links ? wires_->links(id_, slot) : nullptr;
-    handle = spawn_on<link_actor>(*this, wires_->shared->live.pool, std::move(behaviour), wires_);
+    handle = spawn_link(wires_, std::move(behaviour));
   }
   return handle;
 }

@@ -30,6 +30,17 @@ class member_actor : public member_handle::base {
                                        std::size_t messages_max) override;
   /// Lets go of the links: a timer that is still armed keeps this object, and they would live on.
   void on_exit() override;
+  void on_exception(const std::exception_ptr& problem);
+  /// The handler of a letter.
+  void hear(const messages::letter& what);
+  /// In a large swarm a member has left the cache since its last turn. Loading all of it at once is
+  /// faster than missing one line after the other.
+  void prefetch() const {
+    constexpr std::size_t cache_line_bytes = 64;
+    const auto* bytes = reinterpret_cast<const char*>(this);
+    for (std::size_t at = 0; at <= sizeof(*this); at += cache_line_bytes)
+      __builtin_prefetch(bytes + at);
+  }
 
   /// For a snapshot: the core, the timer, and which links exist, but not their state.
   void exchange(archive& a);

@@ -126,6 +126,7 @@ void node::carry(council_effects& said, effects& out) {
 
 /// One's own combination says more than the model alone. Of a later round, only the model is known.
 void node::take_decision(effects& out) {
+  if (awaits_work_ahead()) return;  // the strategy could adopt nothing without waiting for it
   auto& v = *voting_;
   const auto decision = v.body.take();
   if (!decision) return;

@@ -10,7 +10,6 @@
 #include <caf/detail/stringification_inspector.hpp>
 #include <caf/typed_actor.hpp>
 
-#include "actors/core/plan/first_failure_actor.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/reports/member_report.hpp"
 #include "actors/core/reports/whisper.hpp"
@@ -97,6 +96,7 @@ class directory {
   std::vector<member_handle> members_;
 };
 
+class actor_owner;
 struct message_batches;
 
 /// What every actor of one run is connected to.
@@ -113,8 +113,8 @@ struct wiring {
   /// See actors/core/link/batches_actor.hpp. Null: each report and letter is a CAF message of its
   /// own.
   std::shared_ptr<message_batches> batches{};
-  /// Of a link or the supervisor. It ends the run.
-  std::shared_ptr<first_failure> failure = std::make_shared<first_failure>();
+  /// Of the members, links, monitor and supervisor. Null where there are only connections.
+  std::shared_ptr<actor_owner> owner{};
 };
 
 /// The actors of a run that has not started yet.

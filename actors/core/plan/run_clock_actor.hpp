@@ -3,9 +3,10 @@
 #include <caf/actor_clock.hpp>
 #include <caf/scheduled_actor.hpp>
 
+#include "actors/core/plan/handles_actor.hpp"
 #include "actors/core/plan/pause_switch_driver.hpp"
 #include "actors/core/plan/plan.hpp"
-#include "actors/core/plan/worker_pool_actor.hpp"
+#include "actors/core/spawn/worker_pool_actor.hpp"
 
 namespace starling::actors {
 
@@ -23,16 +24,10 @@ inline messages::time_point step_time(const plan& run, const caf::actor_clock& c
 
 template <class Handle, class Actor>
 void wake_after(Actor& self, const plan& run, messages::duration delay) {
-  if (run.live.pool) return run.live.pool->wake_after(delay, self.ctrl());
-  self.delayed_send(Handle(&self), delay, wake_up{});
-}
-
-/// Resumes an actor that may compute for long, on the run's own threads where it has any.
-inline caf::resumable::resume_result resume_on_workers(caf::scheduled_actor& self, const plan& run,
-                                                       caf::execution_unit* unit,
-                                                       std::size_t messages_max) {
-  if (run.live.pool && run.live.pool->adopt(self, unit)) return caf::resumable::awaiting_message;
-  return self.caf::scheduled_actor::resume(unit, messages_max);
+  if (!run.live.pool) return self.delayed_send(Handle(&self), delay, wake_up{});
+  run.live.pool->send_after(
+      delay, self.ctrl(),
+      caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, wake_up{}));
 }
 
 }  // namespace starling::actors

@@ -3,9 +3,10 @@
 #include <exception>
 
 #include "actors/core/node/member_actor.hpp"
-#include "actors/core/plan/run_clock_actor.hpp"
 #include "actors/core/reports/split_run.hpp"
-#include "actors/core/supervisor/error_text_actor.hpp"
+#include "actors/core/spawn/actor_counts_driver.hpp"
+#include "actors/core/spawn/error_text_actor.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "optimizers/core/machine/memory.hpp"
 
 namespace starling::actors {
@@ -24,6 +25,11 @@ void extend_heap_before(std::uint32_t member) {
   ::operator delete(block);
 }
 
+actor_kind kind_of_member(const plan& run, node_id id) {
+  if (run.program || run.split) return actor_kind::program_part;
+  return id.value < run.graph->nodes() ? actor_kind::node : actor_kind::aggregator;
+}
+
 }  // namespace
 
 supervisor_actor::supervisor_actor(caf::actor_config& config, std::shared_ptr<const wiring> wires,
@@ -33,7 +39,6 @@ supervisor_actor::supervisor_actor(caf::actor_config& config, std::shared_ptr<co
       policy_(wires_->shared->options.supervision),
       on_spawned_(std::move(on_spawned)),
       on_crash_(std::move(on_crash)) {
-  escalate_exceptions(*this, *wires_->failure);
   set_down_handler([this](const caf::down_msg& what) { crashed(what); });
 }
 
@@ -54,6 +59,7 @@ void supervisor_actor::spawn_all(std::size_t incarnation) {
   const auto members = static_cast<std::uint32_t>(wires_->shared->graph->members());
   for (std::uint32_t i = 0; i < members; ++i) {
     const node_id id{i};
+    if (wires_->owner->is_ending()) return;
     if (!wires_->shared->lives_here(id)) continue;
     if (const auto before = wires_->members->find(id)) {
       send_exit(before, caf::exit_reason::user_shutdown);
@@ -87,19 +93,20 @@ void supervisor_actor::start(bool late) {
 member_handle supervisor_actor::spawn_member(node_id id, std::size_t incarnation) try {
   member_handle handle;
   const auto& shared = wires_->shared;
-  if (shared->program || shared->split) {
+  auto& owner = *wires_->owner;
+  const child_spec spec{kind_of_member(*shared, id), on_failure::restart,
+                        actor_start::with_first_message};
+  if (spec.kind == actor_kind::program_part) {
     program_core core(shared->split ? shared->split->make_member(id, shared, incarnation)
                                     : shared->program->make_member(id, shared, incarnation));
-    handle = spawn_on<part_actor>(*this, shared->live.pool, std::move(core), id, wires_);
-  } else if (id.value >= shared->graph->nodes()) {
-    handle =
-        spawn_on<aggregator_actor>(*this, shared->live.pool, aggregator(id, shared), id, wires_);
+    handle = spawn_actor<part_actor>(owner, spec, std::move(core), id, wires_);
+  } else if (spec.kind == actor_kind::aggregator) {
+    handle = spawn_actor<aggregator_actor>(owner, spec, aggregator(id, shared), id, wires_);
   } else if (shared->graph->parent(id)) {
-    handle =
-        spawn_on<leaf_actor>(*this, shared->live.pool, leaf(id, shared, incarnation), id, wires_);
+    handle = spawn_actor<leaf_actor>(owner, spec, leaf(id, shared, incarnation), id, wires_);
   } else {
-    handle = spawn_on<node_actor>(*this, shared->live.pool, actors::node(id, shared, incarnation),
-                                  id, wires_);
+    handle =
+        spawn_actor<node_actor>(owner, spec, actors::node(id, shared, incarnation), id, wires_);
   }
   monitor(handle);
   return handle;
@@ -121,6 +128,7 @@ void supervisor_actor::crashed(const caf::down_msg& what) {
     if (policy_.crashed(id, clock().now())) {
       if (on_crash_) on_crash_(id, why);
       wires_->shared->counters->restarts.fetch_add(1, std::memory_order_relaxed);
+      count_event(kind_of_member(*wires_->shared, id), actor_event::restarted);
       const auto next = spawn_member(id, policy_.crashes(id));
       wires_->members->replace(id, next);
       if (next) send(next, wake_up{});
@@ -129,11 +137,6 @@ void supervisor_actor::crashed(const caf::down_msg& what) {
     }
     return;
   }
-}
-
-caf::resumable::resume_result supervisor_actor::resume(caf::execution_unit* worker,
-                                                       std::size_t messages_max) {
-  return resume_on_workers(*this, *wires_->shared, worker, messages_max);
 }
 
 }  // namespace starling::actors

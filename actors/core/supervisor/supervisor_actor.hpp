@@ -22,8 +22,6 @@ class supervisor_actor : public supervisor_handle::base {
                    std::function<void()> on_spawned, crash_callback on_crash = {});
 
   behavior_type make_behavior() override;
-  caf::resumable::resume_result resume(caf::execution_unit* worker,
-                                       std::size_t messages_max) override;
 
   /// What a snapshot holds of it; see actors/core/checkpoint/archive.hpp.
   static auto saved_fields(auto& self) { return std::tie(self.policy_); }

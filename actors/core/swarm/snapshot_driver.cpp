@@ -188,8 +188,7 @@ class snapshot_walk {
     if (count > 0 && !wires_.links) return a_.reject();
     for (std::uint64_t i = 0; i < count && !a_.failed(); ++i) {
       if (a_.reading()) {
-        orphans_.emplace_back(
-            swarm_.system->spawn<link_actor, caf::lazy_init>(wires_.links({}, 0), swarm_.wires));
+        orphans_.emplace_back(spawn_link(swarm_.wires, wires_.links({}, 0)));
       }
       list<link_actor>(orphans_[i]).exchange(a_);
     }

@@ -8,7 +8,6 @@
 
 #include <sys/resource.h>
 #include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/send.hpp>
 
 #include "actors/core/adversary/conspiracy_actor.hpp"
@@ -20,9 +19,10 @@
 #include "actors/core/plan/run_clock_actor.hpp"
 #include "actors/core/reports/personal_figures.hpp"
 #include "actors/core/reports/program_run.hpp"
+#include "actors/core/spawn/runtime_driver.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "actors/core/supervisor/crash_log.hpp"
 #include "actors/core/supervisor/supervisor_actor.hpp"
-#include "actors/core/supervisor/thread_check_driver.hpp"
 #include "actors/core/swarm/growth.hpp"
 #include "actors/core/swarm/monitor/monitor_actor.hpp"
 #include "actors/core/swarm/virtual_run_driver.hpp"
@@ -64,25 +64,18 @@ std::size_t scheduler_threads(const run_settings& settings, const plan& run) {
          root_monitor_and_supervisor;
 }
 
-class configuration : public caf::actor_system_config {
- public:
-  configuration(const run_settings& settings, const plan& run) {
-    const auto& options = run.options;
-    if (settings.host) modules().configure_host(*this, options.hosts, *settings.host);
-    if (settings.virtual_time) {
-      set("scheduler.policy", caf::atom("testing"));
-      return;
-    }
-    // Work sharing, not stealing: CAF's stealing walks the victim's whole queue, which takes for
-    // ever with 100,000 actors in it, and an idle worker sleeps up to 10 ms before it looks again.
-    set("scheduler.policy", caf::atom("sharing"));
-    // Asynchronous nodes wait for nobody: each must let others have a turn, or it does all its
-    // rounds before the next has begun.
-    if (options.rounds.mode == round_mode::asynchronous)
-      set("scheduler.max-throughput", std::size_t{4});
-    set("scheduler.max-threads", scheduler_threads(settings, run));
+runtime_options scheduler_of(const run_settings& settings, const plan& run) {
+  runtime_options scheduler{settings.virtual_time ? 0 : scheduler_threads(settings, run)};
+  // Asynchronous nodes wait for nobody: each must let others have a turn, or it does all its
+  // rounds before the next has begun.
+  if (run.options.rounds.mode == round_mode::asynchronous) scheduler.messages_per_turn = 4;
+  if (settings.host) {
+    scheduler.add_remoting = [&](caf::actor_system_config& config) {
+      modules().configure_host(config, run.options.hosts, *settings.host);
+    };
   }
-};
+  return scheduler;
+}
 
 bool interrupted(const run_settings& settings) {
   return settings.interrupt != nullptr && settings.interrupt->load(std::memory_order_relaxed);
@@ -90,10 +83,11 @@ bool interrupted(const run_settings& settings) {
 
 /// After a failure the run ends as if interrupted, so that its checkpoint is written.
 void run_really(const run_settings& settings, const std::future<run_result>& done,
-                const wiring& wires) {
+                const wiring& wires, const work_signal& signal) {
   bool told = false;
   while (done.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready) {
-    if ((interrupted(settings) || wires.failure->has_happened()) && !told) {
+    const bool has_failed = wires.owner->has_failed() || signal.failure().has_happened();
+    if ((interrupted(settings) || has_failed) && !told) {
       caf::anon_send(wires.monitor, interrupt_run{});
       told = true;
     }
@@ -110,17 +104,6 @@ void take_measures(run_result& result, const plan& shared, steady_clock::time_po
   result.samples_per_second =
       result.seconds > 0 ? static_cast<double>(result.samples) / result.seconds : 0;
   result.peak_rss_bytes = peak_rss_bytes();
-}
-
-/// Where a host cannot listen, all actors end, or their system would wait for them for ever.
-void open(host_connections& hosts, const std::function<void()>& end_others) {
-  try {
-    hosts.open();
-  } catch (...) {
-    hosts.dismiss();
-    end_others();
-    throw;
-  }
 }
 
 std::shared_ptr<const plan> started_plan(plan description, const run_settings& settings,
@@ -152,51 +135,62 @@ void conclude(run_result& result, const plan& shared, const run_settings& settin
               host_connections* hosts) {
   if (shared.program) shared.program->complete(result);
   const bool succeeded = result.succeeded();
-  try {
-    // Nobody writes to the books now.
-    if (shared.personal && !result.model.empty()) result.personal = shared.personal(result.model);
-    if (shared.personal_in_round && !result.personal.empty() && !std::isnan(result.loss))
-      report_personal_models(shared, result);
-    if (shared.train_alone && succeeded && !result.model.empty())
-      shared.train_alone(shared, result, settings.interrupt);
-    if (shared.books) result.reputation = mean_reputations(*shared.books, result.adversaries);
-    if (settings.on_result) settings.on_result(result);
-  } catch (...) {
-    if (hosts != nullptr) hosts->dismiss();
-    throw;
-  }
-  if (hosts == nullptr) return;
-  hosts->await_cosignatures(succeeded);
-  hosts->dismiss();
+  // Nobody writes to the books now.
+  if (shared.personal && !result.model.empty()) result.personal = shared.personal(result.model);
+  if (shared.personal_in_round && !result.personal.empty() && !std::isnan(result.loss))
+    report_personal_models(shared, result);
+  if (shared.train_alone && succeeded && !result.model.empty())
+    shared.train_alone(shared, result, settings.interrupt);
+  if (shared.books) result.reputation = mean_reputations(*shared.books, result.adversaries);
+  if (settings.on_result) settings.on_result(result);
+  if (hosts != nullptr) hosts->await_cosignatures(succeeded);
 }
 
 /// The application's actor system, with threads for the swarm; or else a system of the run's own.
 class system_of_run {
  public:
-  system_of_run(plan& run, const run_settings& settings) : system_(settings.system) {
-    if (system_ == nullptr || settings.virtual_time || settings.host) {
-      const std::size_t caf_service_threads = settings.host ? 4 : 2;
-      if (!settings.virtual_time)
-        require_threads(scheduler_threads(settings, run) + caf_service_threads);
-      system_ = &own_.emplace(config_.emplace(settings, run));
+  system_of_run(plan& run, const run_settings& settings) {
+    if (settings.system == nullptr || settings.virtual_time || settings.host) {
+      own_.emplace(scheduler_of(settings, run), owner_options{"the run"});
     } else {
       run.live.pool = pool_ =
-          std::make_shared<worker_pool>(*system_, scheduler_threads(settings, run));
+          std::make_shared<worker_pool>(*settings.system, scheduler_threads(settings, run));
+      guest_.emplace(*settings.system, owner_options{.name = "the run", .pool = pool_});
     }
   }
   ~system_of_run() {
+    guest_.reset();
     if (pool_) pool_->stop();
   }
   system_of_run(const system_of_run&) = delete;
   system_of_run& operator=(const system_of_run&) = delete;
 
-  caf::actor_system& operator*() const { return *system_; }
+  [[nodiscard]] actor_owner& owner() const { return own_ ? own_->owner() : **guest_; }
 
  private:
-  std::optional<configuration> config_;
-  std::optional<caf::actor_system> own_;
-  caf::actor_system* system_;
+  std::optional<actor_runtime> own_;
   std::shared_ptr<worker_pool> pool_;
+  std::optional<scoped_owner> guest_;
+};
+
+/// What a run's actors refer to. On every way out they end first, and then the connections.
+struct running_actors {
+  explicit running_actors(std::shared_ptr<wiring> wired) : wires(std::move(wired)) {}
+  running_actors(const running_actors&) = delete;
+  running_actors& operator=(const running_actors&) = delete;
+  ~running_actors() {
+    if (hosts) hosts->dismiss();
+    end();
+  }
+
+  void end() const {
+    if (wires->shared->external) wires->shared->external->disconnect_actors();
+    take_down(*wires);
+  }
+
+  std::shared_ptr<wiring> wires;
+  std::unique_ptr<host_connections> hosts;
+  std::promise<void> spawned;
 };
 
 /// Whether a larger swarm goes on. The members then leave their memory to it when they exit.
@@ -206,13 +200,6 @@ bool collect_legacies(const plan& ended) {
   next->legacies.resize(ended.graph->members());
   next->collecting = true;
   return true;
-}
-
-/// In a system of the run's own it begins at once, as traces on virtual time have it.
-template <class Actor, class... Arguments>
-auto spawn_for(caf::actor_system& system, const plan& run, Arguments&&... arguments) {
-  if (!run.live.pool) return system.spawn<Actor>(std::forward<Arguments>(arguments)...);
-  return spawn_on<Actor>(system, run.live.pool, std::forward<Arguments>(arguments)...);
 }
 
 void connect_external_members(const wiring& wires, const run_settings& settings) {
@@ -230,89 +217,82 @@ void connect_external_members(const wiring& wires, const run_settings& settings)
 /// The result; or the plan that has ended, where its successor goes on.
 using stage_end = std::variant<run_result, std::shared_ptr<const plan>>;
 
-stage_end run_actors(plan description, const run_settings& settings,
-                     steady_clock::time_point wall_start, crash_log& crashes) {
-  std::optional<virtual_run> simulated;
-  if (settings.virtual_time) simulated.emplace(description, settings);
-  const system_of_run runtime(description, settings);
-  auto& system = *runtime;
-  const auto shared = started_plan(std::move(description), settings, system.clock().now());
-  auto promise = std::make_shared<std::promise<run_result>>();
-  auto done = promise->get_future();
-  const auto wires = make_wiring(system, shared, settings);
-  std::unique_ptr<host_connections> hosts;
+void spawn_monitor(running_actors& run, const run_settings& settings,
+                   checkpoint_callback on_checkpoint,
+                   std::shared_ptr<std::promise<run_result>> outcome) {
+  auto& wires = *run.wires;
   auto on_round = settings.on_round;
   refusal_callback on_refusal;
   std::function<void(host_message)> to_hosts;
   if (settings.host) {
-    to_hosts = [&hosts](host_message message) { hosts->send(std::move(message)); };
+    to_hosts = [&run](host_message message) { run.hosts->send(std::move(message)); };
     // An honest stage passes poison on, so its update proves nothing against its host.
-    if (!shared->split) on_refusal = [&hosts](const member_report& by) { hosts->refused(by); };
-    on_round = [&hosts, told = settings.on_round](const round_report& r) {
-      hosts->closed(messages::round_number{r.round});
+    if (!wires.shared->split)
+      on_refusal = [&run](const member_report& by) { run.hosts->refused(by); };
+    on_round = [&run, told = settings.on_round](const round_report& r) {
+      run.hosts->closed(messages::round_number{r.round});
       if (told) told(r);
     };
   }
-  wires->monitor =
-      spawn_for<monitor_actor>(system, *shared, shared, std::move(on_round), std::move(on_refusal),
-                               simulated ? simulated->on_checkpoint() : settings.on_checkpoint,
-                               std::move(promise), wires->batches, std::move(to_hosts));
+  wires.monitor = spawn_actor<monitor_actor>(
+      *wires.owner, {actor_kind::monitor}, wires.shared, std::move(on_round), std::move(on_refusal),
+      std::move(on_checkpoint), std::move(outcome), wires.batches, std::move(to_hosts));
+}
+
+stage_end run_actors(plan description, const run_settings& settings, const work_signal& signal,
+                     steady_clock::time_point wall_start, crash_log& crashes) {
+  std::optional<virtual_run> simulated;
+  if (settings.virtual_time) simulated.emplace(description, settings);
+  const system_of_run runtime(description, settings);
+  auto& owner = runtime.owner();
+  auto& system = owner.system();
+  const auto shared = started_plan(std::move(description), settings, system.clock().now());
+  auto promise = std::make_shared<std::promise<run_result>>();
+  auto done = promise->get_future();
+  running_actors run(make_wiring(owner, shared, settings));
+  const auto& wires = run.wires;
+  const auto all_spawned = run.spawned.get_future();
+  spawn_monitor(run, settings, simulated ? simulated->on_checkpoint() : settings.on_checkpoint,
+                std::move(promise));
   if (shared->eavesdropper) {
     wires->conspiracy =
-        spawn_for<conspiracy_actor>(system, *shared, shared, wires->members, wires->monitor);
+        spawn_actor<conspiracy_actor>(owner, {actor_kind::conspiracy, on_failure::restart}, shared,
+                                      wires->members, wires->monitor);
   }
   connect_external_members(*wires, settings);
-  const auto end_actors = [&](const supervisor_handle& supervisor) {
-    if (shared->external) shared->external->disconnect_actors();
-    take_down(system, *wires, supervisor, settings.virtual_time);
-  };
-  std::promise<void> spawned;
-  const supervisor_handle supervisor = spawn_for<supervisor_actor>(
-      system, *shared, std::shared_ptr<const wiring>(wires),
+  const supervisor_handle supervisor = spawn_actor<supervisor_actor>(
+      owner, {actor_kind::supervisor}, std::shared_ptr<const wiring>(wires),
       [&] {
         if (settings.on_spawned) settings.on_spawned();
-        spawned.set_value();
+        run.spawned.set_value();
       },
       [&crashes](messages::node_id member, const std::string& why) { crashes.add(member, why); });
   caf::anon_send(supervisor, spawn_swarm{});
   if (settings.host) {
     // Nobody may be missing when the others' first letters come.
-    for (const auto all = spawned.get_future();
-         all.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready;) {
-      if (!wires->failure->has_happened()) continue;
-      end_actors(supervisor);
-      wires->failure->rethrow_if_any();
-    }
-    hosts = modules().connect_hosts({system, wires, supervisor}, settings);
-    open(*hosts, [&] { end_actors(supervisor); });
+    while (all_spawned.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready)
+      owner.throw_if_failed();
+    run.hosts = modules().connect_hosts({system, wires, supervisor}, settings);
+    run.hosts->open();
   } else if (!simulated) {
     caf::anon_send(supervisor, start_swarm{});
   }
 
-  run_result result;
-  try {
-    if (simulated) {
-      simulated->run({&system, wires, supervisor}, done);
-    } else {
-      run_really(settings, done, *wires);
-    }
-    result = done.get();
-    wires->failure->rethrow_if_any();
-    modules().after_run(*shared, result);
-  } catch (...) {
-    if (hosts) hosts->dismiss();
-    end_actors(supervisor);
-    throw;
+  if (simulated) {
+    simulated->run({&system, wires, supervisor}, done);
+  } else {
+    run_really(settings, done, *wires, signal);
   }
-  if (collect_legacies(*shared)) {
-    end_actors(supervisor);
-    return shared;
-  }
-  if (hosts) hosts->leave(result);
+  auto result = done.get();
+  owner.throw_if_failed();
+  signal.failure().rethrow_if_any();
+  modules().after_run(*shared, result);
+  if (collect_legacies(*shared)) return shared;
+  if (run.hosts) run.hosts->leave(result);
   take_measures(result, *shared, wall_start);
-  end_actors(supervisor);
+  run.end();
   crashes.explain(result, *shared);
-  conclude(result, *shared, settings, hosts.get());
+  conclude(result, *shared, settings, run.hosts.get());
   return result;
 }
 
@@ -360,7 +340,7 @@ stage_end run_stage(plan description, const run_settings& settings,
   if (description.external) {
     description.external->begin(settings.virtual_time ? 1 : threads_of(settings), description.work);
   }
-  return run_actors(std::move(description), with_topics, wall_start, crashes);
+  return run_actors(std::move(description), with_topics, signal, wall_start, crashes);
 }
 
 }  // namespace

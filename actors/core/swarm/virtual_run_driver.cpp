@@ -12,6 +12,7 @@
 #include "actors/core/checkpoint/save_schedule.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "actors/core/spawn/owner_driver.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
 
 namespace starling::actors {
@@ -100,7 +101,7 @@ void virtual_run::run(const virtual_swarm& swarm, const std::future<run_result>&
   const auto& monitor = swarm.wires->monitor;
   if (resumed_) {
     scheduler.run();
-    swarm.wires->failure->rethrow_if_any();
+    swarm.wires->owner->throw_if_failed();
     restore_snapshot(swarm, *resumed_);
     resumed_.reset();
     after_step(swarm);
@@ -114,7 +115,7 @@ void virtual_run::run(const virtual_swarm& swarm, const std::future<run_result>&
     if (run.emulated_work) run.emulated_work->advance_to(scheduler.clock().now() - run.start);
     // Without a job or a timer nothing can ever happen again.
     const bool stuck = !scheduler.try_run_once() && !scheduler.trigger_timeout();
-    swarm.wires->failure->rethrow_if_any();  // a snapshot cannot hold an actor that has ended
+    swarm.wires->owner->throw_if_failed();  // a snapshot cannot hold an actor that has ended
     const bool interrupted =
         steps % jobs_per_look == 0 && interrupt != nullptr && interrupt->load();
     if (stuck || interrupted) caf::anon_send(monitor, interrupt_run{});

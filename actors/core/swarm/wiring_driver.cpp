@@ -4,12 +4,10 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
-#include <caf/scoped_actor.hpp>
-#include <caf/send.hpp>
 
 #include "actors/core/link/link_actor.hpp"
 #include "actors/core/node/member_actor.hpp"
-#include "actors/core/plan/worker_pool_actor.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "messages/types/random.hpp"
 #include "transports/emulation/emulated_link.hpp"
 
@@ -25,6 +23,28 @@ transports::link_factory emulated_links(const swarm_options& options) {
   };
 }
 
+/// Null for null.
+supervised<node_actor>* as_node(const member_handle& member) {
+  // NOLINTNEXTLINE(*-static-cast-downcast): all members are nodes
+  return static_cast<supervised<node_actor>*>(member ? caf::actor_cast<caf::abstract_actor*>(member)
+                                                     : nullptr);
+}
+
+direct_receivers nodes_as_receivers() {
+  return {[](const member_handle& member) {
+            if (!member) return;
+            __builtin_prefetch(caf::actor_cast<caf::actor_control_block*>(member), 1);
+            as_node(member)->prefetch();
+          },
+          [](const member_handle& member) {
+            if (member) as_node(member)->core().prefetch();
+          },
+          [](const member_handle& member, const messages::letter& what, caf::execution_unit& unit) {
+            auto* node = as_node(member);
+            return node->handle_if_idle(unit, [&] { node->hear(what); });
+          }};
+}
+
 /// Links that only hand on, a few for all members.
 void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>& wires) {
   const auto& run = *wires->shared;
@@ -36,16 +56,11 @@ void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>
                                run.options.rounds.mode != round_mode::asynchronous;
   if (wires->batches && are_plain_peers && !run.home && !run.live.pool &&
       run.graph->nodes() >= enough * message_batches::receivers_in_a_row) {
-    wires->batches->links_resume_receivers = true;
-    wires->batches->prefetch_receiver = [](const caf::resumable& receiver) {
-      // NOLINTNEXTLINE(*-static-cast-downcast): all members are nodes
-      static_cast<const node_actor&>(receiver).core().prefetch();
-    };
+    wires->batches->receivers = nodes_as_receivers();
   }
   for (std::size_t i = 0; i < count; ++i) {
     auto* batched = wires->batches ? &wires->batches->links.emplace_back() : nullptr;
-    const auto link = spawn_on<link_actor>(system, wires->shared->live.pool, nullptr, wires,
-                                           batched != nullptr ? &batched->letters : nullptr);
+    const auto link = spawn_link(wires, nullptr, batched != nullptr ? &batched->letters : nullptr);
     if (batched != nullptr) batched->actor = link;
     wires->direct_links.emplace_back(link);
   }
@@ -53,54 +68,27 @@ void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>
 
 }  // namespace
 
-std::shared_ptr<wiring> make_wiring(caf::actor_system& system,
-                                    const std::shared_ptr<const plan>& shared,
+std::shared_ptr<wiring> make_wiring(actor_owner& owner, const std::shared_ptr<const plan>& shared,
                                     const run_settings& settings) {
   auto wires = std::make_shared<wiring>();
   wires->shared = shared;
+  wires->owner = owner.shared_from_this();
   wires->members = std::make_shared<directory>(shared->graph->members());
   wires->links = settings.links ? settings.links : emulated_links(shared->options);
   if (!settings.virtual_time) wires->batches = std::make_shared<message_batches>();
-  if (!wires->links) spawn_direct_links(system, wires);
+  if (!wires->links) spawn_direct_links(owner.system(), wires);
   return wires;
 }
 
-void take_down(caf::actor_system& system, const wiring& wires, const supervisor_handle& supervisor,
-               bool virtual_time) {
-  caf::anon_send_exit(supervisor, caf::exit_reason::user_shutdown);
-  if (!virtual_time) {
-    // The supervisor may still be making a member, which it then enters in the directory.
-    for (std::uint32_t i = 0; i < wires.shared->graph->members(); ++i) {
-      caf::anon_send_exit(wires.members->find({i}), caf::exit_reason::user_shutdown);
-    }
-    caf::scoped_actor(system)->wait_for(supervisor);
-  }
-  const auto members = wires.members->release();
-  for (const auto& member : members) {
-    caf::anon_send_exit(member, caf::exit_reason::user_shutdown);
-  }
-  for (const auto& link : wires.direct_links) {
-    caf::anon_send_exit(link, caf::exit_reason::user_shutdown);
-  }
-  if (wires.conspiracy) caf::anon_send_exit(wires.conspiracy, caf::exit_reason::user_shutdown);
-  caf::anon_send_exit(wires.monitor, caf::exit_reason::user_shutdown);
-  // A system of the run's own waits for them when it ends, which is after the result is read.
-  const bool members_write_results = wires.shared->books || wires.shared->personal;
-  if (wires.shared->live.pool || (members_write_results && !virtual_time)) {
-    const caf::scoped_actor self(system);
-    for (const auto& member : members) self->wait_for(member);
-    for (const auto& link : wires.direct_links) self->wait_for(link);
-    self->wait_for(wires.conspiracy);
-  }
-  if (!virtual_time) {  // it calls what its owner will not have for much longer
-    caf::scoped_actor(system)->wait_for(wires.monitor);
-    return;
-  }
-  auto& scheduler = dynamic_cast<caf::scheduler::test_coordinator&>(system.scheduler());
-  scheduler.run();
-  while (scheduler.clock().has_pending_timeout()) {
-    scheduler.trigger_timeout();
-    scheduler.run();
+void take_down(const wiring& wires) {
+  wires.owner->ask_to_end();
+  wires.owner->wait_for_actors();
+  static_cast<void>(wires.members->release());
+  auto* scheduler =
+      dynamic_cast<caf::scheduler::test_coordinator*>(&wires.owner->system().scheduler());
+  while (scheduler != nullptr && scheduler->clock().has_pending_timeout()) {
+    scheduler->trigger_timeout();
+    scheduler->run();
   }
 }
 

@@ -8,12 +8,10 @@
 namespace starling::actors {
 
 /// Spawns the links that all members share. The caller adds the other actors.
-std::shared_ptr<wiring> make_wiring(caf::actor_system& system,
-                                    const std::shared_ptr<const plan>& shared,
+std::shared_ptr<wiring> make_wiring(actor_owner& owner, const std::shared_ptr<const plan>& shared,
                                     const run_settings& settings);
 
-/// Ends all actors of the run.
-void take_down(caf::actor_system& system, const wiring& wires, const supervisor_handle& supervisor,
-               bool virtual_time);
+/// Ends all actors of the run, and waits for them. It may be called again.
+void take_down(const wiring& wires);
 
 }  // namespace starling::actors

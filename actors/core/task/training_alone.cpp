@@ -25,6 +25,50 @@ messages::tensor trained_alone(optimizers::strategy& node, const run_result& res
   return node.parameters();
 }
 
+void warn_of_failure(run_result& result, const personal_result& site, const std::exception& error) {
+  result.warn(run_cause::code_failed, site.name + " has failed to train alone: " + error.what());
+}
+
+void take_figures_alone(personal_result& site, const optimizers::measurement& measured) {
+  site.loss = measured.value_of("loss");
+  site.accuracy = measured.value_of("accuracy");
+}
+
+struct lone_trainer {
+  personal_result* site;
+  std::unique_ptr<asynchronous_member> member;
+  std::function<optimizers::measurement()> figures{};
+};
+
+/// All trainers have a request at once. One that fails is left out.
+void train_side_by_side(std::vector<lone_trainer> trainers, run_result& result,
+                        const std::atomic<bool>* interrupt) {
+  const auto is_stopped = [interrupt] { return interrupt != nullptr && *interrupt; };
+  const auto each = [&](const auto& step) {
+    for (auto& one : trainers) {
+      try {
+        if (one.member && !is_stopped()) step(one);
+      } catch (const std::exception& error) {
+        warn_of_failure(result, *one.site, error);
+        one.member.reset();
+      }
+    }
+  };
+  each([&](lone_trainer& one) { one.member->connect({.is_stopped = is_stopped}); });
+  const auto rounds = result.best_round > 0 ? result.best_round : result.rounds;
+  for (messages::round_number round{1}; round.value <= rounds; ++round) {
+    each([round](lone_trainer& one) { one.member->call(round, {}, {}); });
+    each([round](lone_trainer& one) {
+      one.member->await_call();
+      optimizers::go_on_from(*one.member, one.member->propose(round).parameters, round);
+    });
+  }
+  each([&](lone_trainer& one) {
+    one.figures = one.member->begin_measuring(one.member->parameters(), {result.rounds});
+  });
+  each([](lone_trainer& one) { take_figures_alone(*one.site, one.figures()); });
+}
+
 }  // namespace
 
 void plan_training_alone(plan& run, personal_models nodes, const strategy::gradient& how,
@@ -58,23 +102,24 @@ void plan_training_alone(plan& run, optimizers::strategy_factory make) {
     if (result.sites.empty())
       result.warnings.emplace_back(
           "evaluation.alone has no effect: no client here has held-out data");
+    std::vector<lone_trainer> trainers;
     for (auto& site : result.sites) {
       try {
-        const auto made = make({site.node});
-        if (auto* later = dynamic_cast<asynchronous_member*>(made.get()))
-          later->connect(
-              {.is_stopped = [interrupt] { return interrupt != nullptr && *interrupt; }});
+        auto made = make({site.node});
+        if (dynamic_cast<asynchronous_member*>(made.get()) != nullptr) {
+          trainers.emplace_back(lone_trainer{&site, nullptr})
+              .member.reset(dynamic_cast<asynchronous_member*>(made.release()));
+          continue;
+        }
         const auto model = trained_alone(*made, result, interrupt);
         if (model.empty()) continue;
-        const auto measured =
-            dynamic_cast<const optimizers::external_member&>(*made).measure(model, {result.rounds});
-        site.loss = measured.value_of("loss");
-        site.accuracy = measured.value_of("accuracy");
+        take_figures_alone(site, dynamic_cast<const optimizers::external_member&>(*made).measure(
+                                     model, {result.rounds}));
       } catch (const std::exception& error) {  // the swarm's result stands
-        result.warn(run_cause::code_failed,
-                    site.name + " has failed to train alone: " + error.what());
+        warn_of_failure(result, site, error);
       }
     }
+    train_side_by_side(std::move(trainers), result, interrupt);
   };
 }
 

@@ -1,13 +1,12 @@
 #include "actors/federation/hub/hub_actor.hpp"
 
-#include <caf/actor_system.hpp>
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <deque>
 #include <future>
 
-#include "actors/core/plan/first_failure_actor.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "actors/federation/hub/run_store_driver.hpp"
 #include "actors/federation/links/relay_table_driver.hpp"
 #include "actors/network/peer/interface/peer_ticket.hpp"
@@ -60,16 +59,13 @@ bool leaves_state_unknown(const std::exception& error) {
 class hub_actor : public hub_handle::base {
  public:
   hub_actor(caf::actor_config& config, const std::shared_ptr<run_store>& store,
-            const hub_folder& stored, peer_sessions* sessions, hub_services services,
-            first_failure* failure)
+            const hub_folder& stored, peer_sessions* sessions, hub_services services)
       : hub_handle::base(config),
         key_(stored.key),
         store_(store),
         core_(stored),
         sessions_(sessions),
-        services_(std::move(services)) {
-    escalate_exceptions(*this, *failure);
-  }
+        services_(std::move(services)) {}
 
   behavior_type make_behavior() override {
     send(hub_handle(this), hub_mail{hub_tick{}});
@@ -99,7 +95,9 @@ class hub_actor : public hub_handle::base {
   void take(hub_tick /*tick*/) {
     delayed_send(hub_handle(this), std::chrono::milliseconds(250), hub_mail{hub_tick{}});
     links_.expire();
+    const auto confirm = services_.begin_reading ? services_.begin_reading() : nullptr;
     read_roster();
+    if (confirm) confirm();
     if (!ignores_sessions_) step(hub_events::time_passed{});
     apply_retention();
   }
@@ -350,9 +348,10 @@ class hub_actor : public hub_handle::base {
 }  // namespace
 
 struct hub_service::state {
-  first_failure failure;
+  explicit state(caf::actor_system& system) : owner(system, {"the hub", escalation::end_process}) {}
+
+  scoped_owner owner;
   hub_handle actor;
-  std::future<void> ended;
 
   template <class Answer, class Question>
   Answer ask(Question question) {
@@ -361,31 +360,26 @@ struct hub_service::state {
     caf::anon_send(actor, hub_mail{std::move(mail)});
     if (answer.wait_for(hub_answer_time_max) != std::future_status::ready)
       throw std::runtime_error("the hub has not answered in two minutes; it may still act later");
-    failure.throw_if_any("the hub");
+    owner->throw_if_failed();
     return answer.get();
   }
 };
 
 hub_service::hub_service(const std::filesystem::path& folder, hub_folder stored,
                          peer_sessions& sessions, hub_services services)
-    : state_(std::make_unique<state>()) {
+    : state_(std::make_unique<state>(sessions.system())) {
   const auto store = std::make_shared<run_store>(folder);
   stored.active = store->active();
   stored.offers = store->offers();
-  state_->actor = sessions.system().spawn<hub_actor, caf::detached>(
-      store, stored, &sessions, std::move(services), &state_->failure);
-  const auto ended = std::make_shared<std::promise<void>>();
-  state_->ended = ended->get_future();
-  state_->actor->attach_functor([ended] { ended->set_value(); });
+  state_->actor = spawn_actor<hub_actor>(
+      *state_->owner, {actor_kind::hub, on_failure::escalate, actor_start::on_own_thread}, store,
+      stored, &sessions, std::move(services));
   sessions.deliver_to([actor = state_->actor](peer_event event) {
     caf::anon_send(actor, hub_mail{std::move(event)});
   });
 }
 
-hub_service::~hub_service() {
-  caf::anon_send_exit(state_->actor, caf::exit_reason::user_shutdown);
-  state_->ended.wait();
-}
+hub_service::~hub_service() = default;
 
 std::shared_ptr<const roster> hub_service::members() {
   return state_->ask<std::shared_ptr<const roster>>(ask_members{});
@@ -422,10 +416,6 @@ bridge_side hub_service::link(const json& request) {
 void hub_service::ignore_sessions() {
   // The mailbox keeps the order, so this needs no answer.
   caf::anon_send(state_->actor, hub_mail{asked<ask_to_ignore_sessions, bool>{}});
-}
-
-void hub_service::throw_if_failed() const {
-  state_->failure.throw_if_any("the hub");
 }
 
 }  // namespace starling::actors::federation

@@ -19,6 +19,8 @@ struct hub_services {
   std::function<void(const hub_effects::log&)> log;
   cosigner_check cosigners_of;
   wall_time retention = 0;  ///< From the end of a run; 0: runs are kept.
+  /// Called before the roster is read. What it returns is called once that is in force.
+  std::function<std::function<void()>()> begin_reading{};
 };
 
 /// All that pages and metrics show.
@@ -34,7 +36,7 @@ struct hub_view {
 };
 
 /// The typed actor that runs `hub_core`. Any thread may call these; each waits for the answer,
-/// with a time limit.
+/// with a time limit. After a failure they throw; a new hub recovers from the store.
 class hub_service {
  public:
   hub_service(const std::filesystem::path& folder, hub_folder stored, peer_sessions& sessions,
@@ -55,8 +57,6 @@ class hub_service {
   std::pair<std::shared_ptr<channel_bridge>, std::size_t> link(const json& request);
   /// Sites that leave from now on are not taken for lost.
   void ignore_sessions();
-  /// After a failure the owner must end it. A new hub recovers from the store.
-  void throw_if_failed() const;
 
  private:
   struct state;

@@ -1,31 +1,21 @@
 #include "actors/federation/links/sessions_driver.hpp"
 
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/send.hpp>
 
+#include "actors/core/spawn/runtime_driver.hpp"
 #include "actors/network/peer/host/host_events_actor.hpp"
 #include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 
 namespace starling::actors::federation {
 
 struct peer_sessions::state {
-  struct one_thread : caf::actor_system_config {
-    one_thread() {
-      set("scheduler.policy", caf::atom("sharing"));
-      set("scheduler.max-threads", std::size_t{1});
-    }
-  };
-
   explicit state(const link_identity& self)
-      : system(config),
-        runtime(system, {.peer = {.identity = self.key,
-                                  .network = self.authority,
-                                  .forwards_publications = false},
-                         .backlog_max = {2 * active_runs_max * plan_bytes_max}}) {}
+      : runtime(actors.owner(), {.peer = {.identity = self.key,
+                                          .network = self.authority,
+                                          .forwards_publications = false},
+                                 .backlog_max = {2 * active_runs_max * plan_bytes_max}}) {}
 
-  one_thread config;
-  caf::actor_system system;
+  actor_runtime actors{{}, {"the connection of hub and sites", escalation::end_process}};
   peer_runtime runtime;
   std::optional<connection_id> connection;
 };
@@ -33,12 +23,12 @@ struct peer_sessions::state {
 peer_sessions::peer_sessions(const link_identity& self) : state_(std::make_unique<state>(self)) {}
 
 caf::actor_system& peer_sessions::system() {
-  return state_->system;
+  return state_->actors.system();
 }
 
 void peer_sessions::deliver_to(std::function<void(peer_event)> receive) {
   caf::anon_send(state_->runtime.peer(),
-                 set_application{spawn_event_receiver(state_->system, std::move(receive))});
+                 set_application{spawn_event_receiver(state_->actors.owner(), std::move(receive))});
 }
 
 peer_sessions::~peer_sessions() = default;

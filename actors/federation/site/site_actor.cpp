@@ -1,16 +1,12 @@
 #include "actors/federation/site/site_actor.hpp"
 
-#include <caf/actor_system.hpp>
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <deque>
-#include <future>
-#include <map>
 #include <system_error>
 
-#include "actors/core/plan/first_failure_actor.hpp"
-#include "actors/core/plan/worker_pool_actor.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "actors/federation/links/link_identity_driver.hpp"
 
 namespace starling::actors::federation {
@@ -37,7 +33,7 @@ using site_worker_handle = caf::typed_actor<caf::reacts_to<site_task>>;
 /// Shared by the site's actor and its workers. Their owner keeps it until they have ended.
 struct site_context {
   site_environment* environment = nullptr;
-  first_failure* failure = nullptr;
+  actor_owner* owner = nullptr;
 };
 
 /// Whether a worker performs it.
@@ -53,9 +49,7 @@ bool is_task(const site_effect& effect) {
 class site_worker : public site_worker_handle::base {
  public:
   site_worker(caf::actor_config& config, site_context context, site_handle site)
-      : site_worker_handle::base(config), context_(context), site_(std::move(site)) {
-    escalate_exceptions(*this, *context_.failure);
-  }
+      : site_worker_handle::base(config), context_(context), site_(std::move(site)) {}
 
   behavior_type make_behavior() override {
     return {[this](const site_task& task) {
@@ -75,12 +69,7 @@ class site_worker : public site_worker_handle::base {
 class site_actor : public site_handle::base {
  public:
   site_actor(caf::actor_config& config, const site_folder& stored, site_context context)
-      : site_handle::base(config), core_(stored), context_(context) {
-    escalate_exceptions(*this, *context_.failure);
-    set_down_handler([this](const caf::down_msg& worker) {
-      if (const auto ended = threads_.extract(worker.source.id())) ended.mapped()->stop();
-    });
-  }
+      : site_handle::base(config), core_(stored), context_(context) {}
 
   behavior_type make_behavior() override {
     take(site_event{site_events::time_passed{}});
@@ -88,11 +77,7 @@ class site_actor : public site_handle::base {
       std::visit([this](auto& one) { take(std::move(one)); }, mail.what);
     }};
   }
-  void on_exit() override {
-    for (auto* worker : {&reviewer_, &downloader_})
-      caf::anon_send_exit(std::exchange(*worker, nullptr), caf::exit_reason::user_shutdown);
-    for (const auto& entry : std::exchange(threads_, {})) entry.second->stop();
-  }
+  void on_exit() override { reviewer_ = downloader_ = nullptr; }
 
  private:
   void take(const peer_event& event) {
@@ -133,6 +118,7 @@ class site_actor : public site_handle::base {
       }
     }
     delegate_waiting_tasks();
+    environment.confirm_folder();
     if ((is_tick || mailbox().empty()) && !std::exchange(is_shown_, true))
       environment.show(core_.view());
   }
@@ -163,21 +149,17 @@ class site_actor : public site_handle::base {
     caf::anon_send_exit(worker, caf::exit_reason::user_shutdown);
   }
 
-  /// Not `caf::detached`: if its thread cannot start, CAF 0.17 waits for that actor for ever.
   site_worker_handle start_worker() {
-    const auto thread = std::make_shared<worker_pool>(system(), 1);
-    site_worker_handle worker =
-        spawn_on<site_worker>(system(), thread, context_, site_handle(this));
-    threads_[worker.id()] = thread;
-    monitor(worker);
-    return worker;
+    return spawn_actor<site_worker>(
+        *context_.owner,
+        {actor_kind::site_worker, on_failure::escalate, actor_start::on_own_thread}, context_,
+        site_handle(this));
   }
 
   site_core core_;
   site_context context_;
   site_worker_handle reviewer_;
   site_worker_handle downloader_;
-  std::map<caf::actor_id, std::shared_ptr<worker_pool>> threads_;  ///< By worker.
   std::deque<site_effect> waiting_;
   bool lacks_threads_ = false;
   bool is_shown_ = false;
@@ -186,31 +168,24 @@ class site_actor : public site_handle::base {
 }  // namespace
 
 struct site_service::state {
-  first_failure failure;
+  explicit state(caf::actor_system& system)
+      : owner(system, {"the site", escalation::end_process}) {}
+
+  scoped_owner owner;
   site_handle actor;
-  std::future<void> ended;
 };
 
 site_service::site_service(site_folder stored, peer_sessions& sessions,
                            site_environment& environment)
-    : state_(std::make_unique<state>()) {
-  state_->actor = sessions.system().spawn<site_actor, caf::detached>(
-      std::move(stored), site_context{&environment, &state_->failure});
-  const auto ended = std::make_shared<std::promise<void>>();
-  state_->ended = ended->get_future();
-  state_->actor->attach_functor([ended] { ended->set_value(); });
+    : state_(std::make_unique<state>(sessions.system())) {
+  state_->actor = spawn_actor<site_actor>(
+      *state_->owner, {actor_kind::site, on_failure::escalate, actor_start::on_own_thread},
+      std::move(stored), site_context{&environment, &*state_->owner});
   sessions.deliver_to([actor = state_->actor](peer_event event) {
     caf::anon_send(actor, site_mail{std::move(event)});
   });
 }
 
-site_service::~site_service() {
-  caf::anon_send_exit(state_->actor, caf::exit_reason::user_shutdown);
-  state_->ended.wait();
-}
-
-void site_service::throw_if_failed() const {
-  state_->failure.throw_if_any("the site");
-}
+site_service::~site_service() = default;
 
 }  // namespace starling::actors::federation

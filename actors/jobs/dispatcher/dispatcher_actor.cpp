@@ -1,13 +1,12 @@
 #include "actors/jobs/dispatcher/dispatcher_actor.hpp"
 
-#include <exception>
 #include <semaphore>
 #include <set>
 
-#include <caf/actor_system.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "actors/jobs/dispatcher/dispatcher.hpp"
 #include "actors/system/scheduling_driver.hpp"
 
@@ -41,37 +40,41 @@ using whole_dispatcher_handle =
 constexpr std::ptrdiff_t unverified_events_max = 64;
 using verifier_slots = std::counting_semaphore<unverified_events_max>;
 
-/// All that was accepted is in the store. A process that went on without its dispatcher would
-/// answer nobody, and keep other servers from taking over.
-caf::error terminate_on_bug(std::exception_ptr& bug) {
-  try {
-    std::rethrow_exception(bug);
-  } catch (...) {
-    std::terminate();  // It prints the exception.
-  }
-}
-
 /// Signatures are a third of the dispatcher's work, and clients should not wait behind them.
-peer_application_handle::behavior_type verifier_behavior(
-    peer_application_handle::pointer self, const whole_dispatcher_handle& owner,
-    const std::shared_ptr<verifier_slots>& slots) {
-  self->set_exception_handler(terminate_on_bug);
-  schedule_as_batch_work();  // or each batch of receipts would preempt the dispatcher that sent it
-  return {[self, owner, slots](from_peer& message) {
-    if (const auto* received = std::get_if<message_received>(&message.event)) {
-      self->send(owner, verified_event{check_message(*received)});
-    } else {
-      self->send(owner, verified_event{std::move(message.event)});
-    }
-    slots->release();
-  }};
-}
+class verifier_actor : public peer_application_handle::base {
+ public:
+  verifier_actor(caf::actor_config& config, whole_dispatcher_handle dispatcher,
+                 std::shared_ptr<verifier_slots> slots)
+      : peer_application_handle::base(config),
+        dispatcher_(std::move(dispatcher)),
+        slots_(std::move(slots)) {}
+
+  behavior_type make_behavior() override {
+    schedule_as_batch_work();  // or each batch of receipts would preempt the dispatcher
+    return {[this](from_peer& message) {
+      if (const auto* received = std::get_if<message_received>(&message.event)) {
+        send(dispatcher_, verified_event{check_message(*received)});
+      } else {
+        send(dispatcher_, verified_event{std::move(message.event)});
+      }
+      slots_->release();
+    }};
+  }
+  void on_exit() override { dispatcher_ = nullptr; }
+
+ private:
+  whole_dispatcher_handle dispatcher_;
+  std::shared_ptr<verifier_slots> slots_;
+};
 
 class dispatcher_actor : public whole_dispatcher_handle::base {
  public:
-  dispatcher_actor(caf::actor_config& config, peer_handle peer, std::shared_ptr<dispatcher> core,
-                   bool verifier_thread)
-      : whole_dispatcher_handle::base(config), peer_(std::move(peer)), core_(std::move(core)) {
+  dispatcher_actor(caf::actor_config& config, actor_owner* owner, peer_handle peer,
+                   std::shared_ptr<dispatcher> core, bool verifier_thread)
+      : whole_dispatcher_handle::base(config),
+        owner_(owner),
+        peer_(std::move(peer)),
+        core_(std::move(core)) {
     if (verifier_thread) slots_ = std::make_shared<verifier_slots>(unverified_events_max);
   }
 
@@ -80,10 +83,10 @@ class dispatcher_actor : public whole_dispatcher_handle::base {
       core_->close(clock().now());
       quit(exit.reason);
     });
-    set_exception_handler(terminate_on_bug);
     if (slots_) {
-      verifier_ =
-          system().spawn<caf::detached>(verifier_behavior, whole_dispatcher_handle(this), slots_);
+      verifier_ = spawn_actor<verifier_actor>(
+          *owner_, {actor_kind::verifier, on_failure::escalate, actor_start::on_own_thread},
+          whole_dispatcher_handle(this), slots_);
     }
     flush_soon();
     return {[this](to_dispatcher& message) {
@@ -109,7 +112,9 @@ class dispatcher_actor : public whole_dispatcher_handle::base {
  private:
   void receive(from_peer message) {
     if (verifier_) {
-      slots_->acquire();
+      while (!slots_->try_acquire_for(std::chrono::milliseconds(100))) {
+        if (owner_->is_ending()) return;
+      }
       return send(verifier_, std::move(message));
     }
     core_->handle(message.event, clock().now());
@@ -135,6 +140,7 @@ class dispatcher_actor : public whole_dispatcher_handle::base {
                  flush_dispatcher{deadline});
   }
 
+  actor_owner* owner_;
   peer_handle peer_;
   std::shared_ptr<dispatcher> core_;
   peer_application_handle verifier_;       ///< Only with `verifier_thread`.
@@ -145,7 +151,7 @@ class dispatcher_actor : public whole_dispatcher_handle::base {
 
 }  // namespace
 
-dispatcher_handle spawn_dispatcher(caf::actor_system& system, const peer_handle& peer,
+dispatcher_handle spawn_dispatcher(actor_owner& owner, const peer_handle& peer,
                                    dispatcher_options options) {
   if (!options.wall_clock) {
     options.wall_clock = [](messages::time_point) {
@@ -153,8 +159,9 @@ dispatcher_handle spawn_dispatcher(caf::actor_system& system, const peer_handle&
     };
   }
   const bool verifier_thread = options.verifier_thread;
-  const whole_dispatcher_handle spawned = system.spawn<dispatcher_actor>(
-      peer, std::make_shared<dispatcher>(std::move(options), system.clock().now()),
+  const whole_dispatcher_handle spawned = spawn_actor<dispatcher_actor>(
+      owner, {actor_kind::dispatcher}, &owner, peer,
+      std::make_shared<dispatcher>(std::move(options), owner.system().clock().now()),
       verifier_thread);
   caf::anon_send(peer, set_application{spawned});
   return spawned;

@@ -23,7 +23,7 @@ using dispatcher_handle = caf::typed_actor<caf::reacts_to<to_dispatcher>>;
 /// Either closes the store, and leaves the peer running.
 ///
 /// Throws: job_error.
-dispatcher_handle spawn_dispatcher(caf::actor_system& system, const peer_handle& peer,
+dispatcher_handle spawn_dispatcher(actor_owner& owner, const peer_handle& peer,
                                    dispatcher_options options);
 
 /// The options of a dispatcher's peer. Attach workers' links with the role `job_worker_role`.

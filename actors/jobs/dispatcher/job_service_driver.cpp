@@ -2,11 +2,9 @@
 
 #include <mutex>
 
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
-#include <caf/logger.hpp>
 #include <caf/send.hpp>
 
+#include "actors/core/spawn/runtime_driver.hpp"
 #include "actors/jobs/dispatcher/dispatcher_actor.hpp"
 #include "actors/jobs/dispatcher/job_views.hpp"
 #include "actors/jobs/dispatcher/receipts.hpp"
@@ -17,16 +15,6 @@
 namespace starling::actors {
 
 namespace {
-
-/// The dispatcher and its peer share one thread, so a message between them wakes nobody.
-struct job_system_config : caf::actor_system_config {
-  job_system_config() {
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", std::size_t{1});
-    // Neither actor may keep the other from running while its own mailbox fills.
-    set("scheduler.max-throughput", std::size_t{256});
-  }
-};
 
 worker_session session_of(polling_session worker) {
   if (worker.session.size() > messages::job_telemetry_bytes_max)
@@ -68,8 +56,10 @@ struct job_service::parts {
   std::optional<job_error> problem;
   banned_peers bans;
 
-  job_system_config config;
-  caf::actor_system system{config};
+  /// The dispatcher and its peer share one thread, so a message between them wakes nobody. All that
+  /// was accepted is in the store. A process that went on without them would answer nobody, and
+  /// keep other servers from taking over.
+  actor_runtime actors{{.messages_per_turn = 256}, {"the job server", escalation::end_process}};
   dispatcher_handle dispatcher;
   peer_runtime runtime;
 };
@@ -78,19 +68,17 @@ job_service::parts::parts(const job_service_options& options)
     : identity(
           std::make_shared<messages::identity>(options.seeds.signing, options.seeds.agreement)),
       id(messages::to_hex(identity->id().bytes())),
-      runtime(system, {.peer = dispatcher_peer_options(identity, {}),
-                       .ban_file = options.directory / "bans",
-                       .on_warning =
-                           [log = options.log](const std::string& text) {
-                             if (log) log("warning: " + text);
-                           },
-                       .on_bans = [this](const banned_peers& all) { on_bans(all); }}) {
-  auto spawned = spawn_dispatcher(system, runtime.peer(), options_for_dispatcher(options));
+      runtime(actors.owner(), {.peer = dispatcher_peer_options(identity, {}),
+                               .ban_file = options.directory / "bans",
+                               .on_warning =
+                                   [log = options.log](const std::string& text) {
+                                     if (log) log("warning: " + text);
+                                   },
+                               .on_bans = [this](const banned_peers& all) { on_bans(all); }}) {
+  auto spawned = spawn_dispatcher(actors.owner(), runtime.peer(), options_for_dispatcher(options));
   const std::scoped_lock lock(mutex);
   dispatcher = std::move(spawned);
   post(job_request::set_bans{bans});
-  // CAF has noted the system in this thread, which may outlive it.
-  caf::logger::set_current_actor_system(nullptr);
 }
 
 job_service::parts::~parts() {
@@ -214,7 +202,7 @@ transports::channel_events job_service::accept(std::unique_ptr<transports::chann
 }
 
 caf::actor_system& job_service::system() {
-  return parts_->system;
+  return parts_->actors.system();
 }
 
 peer_link_handle job_service::peer() const {

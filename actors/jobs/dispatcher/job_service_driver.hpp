@@ -129,13 +129,18 @@ class job_service {
 ///
 /// Throws: the reply's job_error.
 template <class T = std::monostate, class Start>
-T wait_for(Start start) {
-  const auto promise = std::make_shared<std::promise<job_result<T>>>();
+T wait_for(Start start) try {
+  auto promise = std::make_shared<std::promise<job_result<T>>>();
   auto future = promise->get_future();
-  start(job_reply<T>([promise](job_result<T> result) { promise->set_value(std::move(result)); }));
+  start(job_reply<T>(
+      [own = std::move(promise)](job_result<T> result) { own->set_value(std::move(result)); }));
+  if (future.wait_for(std::chrono::minutes(2)) != std::future_status::ready)
+    throw job_error(job_fault::failed, "the job queue has not answered in two minutes");
   auto result = future.get();
   if (!result) throw job_error(result.error());
   return *std::move(result);
+} catch (const std::future_error&) {
+  throw job_error(job_fault::failed, "the job queue has ended");
 }
 
 }  // namespace starling::actors

@@ -93,10 +93,10 @@ void simulated_cluster::trace(std::string_view event, std::uint64_t subject) {
 
 void simulated_cluster::start_server() {
   const auto environment = simulated_environment();
-  server_peer_ = spawn_peer(agenda_.system(),
+  server_peer_ = spawn_peer(agenda_.owner(),
                             dispatcher_peer_options(server_identity_, entropy_from_seed(random_())),
                             environment);
-  dispatcher_ = spawn_dispatcher(agenda_.system(), server_peer_,
+  dispatcher_ = spawn_dispatcher(agenda_.owner(), server_peer_,
                                  {.store = {.file = store_},
                                   .scheduler = {.expire_after = simulated_expiry},
                                   .entropy = entropy_from_seed(random_()),
@@ -118,9 +118,9 @@ void simulated_cluster::start_worker(std::size_t index) {
     return execute(index, work);
   };
   one.peer =
-      spawn_peer(agenda_.system(), worker_peer_options(one.identity, entropy_from_seed(random_())),
+      spawn_peer(agenda_.owner(), worker_peer_options(one.identity, entropy_from_seed(random_())),
                  environment);
-  one.worker = spawn_worker(agenda_.system(), one.peer,
+  one.worker = spawn_worker(agenda_.owner(), one.peer,
                             {.options = {.identity = one.identity,
                                          .instance = std::to_string(random_()),
                                          .name = "worker " + std::to_string(index),
@@ -149,7 +149,7 @@ void simulated_cluster::dial(std::size_t index) {
   const auto session = ++last_session_;
   one.session = session;
   one.link = spawn_memory_link(
-      agenda_.system(), {server_peer_, session, {job_worker_role}}, {one.peer, session, {"server"}},
+      agenda_.owner(), {server_peer_, session, {job_worker_role}}, {one.peer, session, {"server"}},
       {.emulate = {.loss = options_.loss,
                    .duplicate = options_.loss,
                    .reorder = options_.loss,

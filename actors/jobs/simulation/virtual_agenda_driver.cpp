@@ -1,16 +1,13 @@
 #include "actors/jobs/simulation/virtual_agenda_driver.hpp"
 
 #include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
 
 namespace starling::actors {
 
-virtual_agenda::virtual_agenda() : config_(std::make_unique<caf::actor_system_config>()) {
-  config_->set("scheduler.policy", caf::atom("testing"));
-  system_ = std::make_unique<caf::actor_system>(*config_);
-  scheduler_ = &dynamic_cast<caf::scheduler::test_coordinator&>(system_->scheduler());
-}
+virtual_agenda::virtual_agenda()
+    : runtime_({.threads = 0}, {"the simulated cluster"}),
+      scheduler_(&dynamic_cast<caf::scheduler::test_coordinator&>(runtime_.system().scheduler())) {}
 
 virtual_agenda::~virtual_agenda() {
   scheduler_->clock().cancel_all();
@@ -27,6 +24,7 @@ void virtual_agenda::after(messages::duration delay, std::function<void()> actio
 
 bool virtual_agenda::advance() {
   deliver_messages();
+  owner().throw_if_failed();
   auto& clock = scheduler_->clock();
   const auto& timers = clock.schedule();
   if (actions_.empty() || (!timers.empty() && timers.begin()->first < actions_.begin()->first)) {

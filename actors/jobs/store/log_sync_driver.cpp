@@ -6,12 +6,20 @@
 #include <cerrno>
 #include <utility>
 
+#include "messages/threads/thread_driver.hpp"
+
 namespace starling::actors {
 
 log_sync::log_sync(const std::filesystem::path& file)
     : log_(weakly_canonical(file).string() + "-wal"),
       connection_(file),
-      thread_([this](const std::stop_token& stop) { run(stop); }) {}
+      thread_(messages::start_thread(
+          [this](const std::exception_ptr& /*problem*/) {
+            error_ = ENOMEM;  // until the next round, which waits first, has synced
+            stop_catching_up();
+            return messages::after_failure::restart;
+          },
+          [this](const std::stop_token& stop) { run(stop); })) {}
 
 bool log_sync::catch_up() {
   const std::scoped_lock lock(mutex_);

@@ -5,10 +5,13 @@
 #include <stdexcept>
 #include <utility>
 
-#include <caf/actor_system.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/core/spawn/actor_counts_driver.hpp"
+#include "actors/core/spawn/error_text_actor.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
+#include "actors/core/supervisor/restart_policy.hpp"
 #include "actors/jobs/worker/sandbox_actor.hpp"
 
 namespace starling::actors {
@@ -27,6 +30,9 @@ namespace starling::actors {
 namespace {
 
 constexpr std::chrono::seconds worker_measure_interval{10};
+/// A crash costs one shard. A worker that fails them all would drain the queue.
+constexpr supervision_options sandbox_restarts{.restarts_max = 100,
+                                               .window = std::chrono::seconds(60)};
 constexpr machine_load unmeasured_load{.free_mb = 1024};
 /// Holds the largest module or file, which has 51 MiB.
 constexpr messages::byte_count worker_content_bytes_max{std::size_t{64} << 20U};
@@ -35,18 +41,18 @@ using whole_worker_handle =
     worker_handle::extend<caf::reacts_to<from_peer>, caf::reacts_to<run_finished>,
                           caf::reacts_to<worker_warning>, caf::reacts_to<worker_timer>>;
 
-/// Carries out the effects of a `worker_core`, and supervises the sandbox actor. A crash costs one
-/// shard, so restarts need no limit of their own.
+/// Carries out the effects of a `worker_core`, and supervises the sandbox actor.
 class worker_actor : public whole_worker_handle::base {
  public:
-  worker_actor(caf::actor_config& config, peer_handle peer, worker_setup setup)
+  worker_actor(caf::actor_config& config, actor_owner* owner, peer_handle peer, worker_setup setup)
       : whole_worker_handle::base(config),
+        owner_(owner),
         peer_(std::move(peer)),
         setup_(std::move(setup)),
         core_(setup_.options, clock().now()) {}
 
   behavior_type make_behavior() override {
-    set_down_handler([this](const caf::down_msg&) { restart_sandbox(); });
+    set_down_handler([this](const caf::down_msg& down) { restart_sandbox(down.reason); });
     start_sandbox();
     return {
         [this](stop_worker stop) { handle(stop); },
@@ -70,14 +76,18 @@ class worker_actor : public whole_worker_handle::base {
 
  private:
   void start_sandbox() {
-    const sandbox_owner_handle owner = whole_worker_handle(this);
-    sandbox_ = setup_.sandbox_thread
-                   ? system().spawn<sandbox_actor, caf::detached>(setup_.make_executor, owner)
-                   : system().spawn<sandbox_actor>(setup_.make_executor, owner);
+    const auto start = setup_.sandbox_thread ? actor_start::on_own_thread : actor_start::at_once;
+    sandbox_ = spawn_actor<sandbox_actor>(
+        *owner_, {actor_kind::sandbox, on_failure::restart, start}, setup_.make_executor,
+        sandbox_owner_handle(whole_worker_handle(this)));
     monitor(sandbox_);
   }
 
-  void restart_sandbox() {
+  void restart_sandbox(const caf::error& reason) {
+    if (owner_->is_ending()) return;
+    if (!restarts_.crashed({}, clock().now()))
+      throw std::runtime_error("its sandbox keeps crashing: " + error_text(system(), reason));
+    count_event(actor_kind::sandbox, actor_event::restarted);
     runs_.clear();
     start_sandbox();
     handle(sandbox_restarted{});
@@ -150,6 +160,8 @@ class worker_actor : public whole_worker_handle::base {
     quit();
   }
 
+  actor_owner* owner_;
+  restart_policy restarts_{sandbox_restarts};
   peer_handle peer_;
   worker_setup setup_;
   worker_core core_;
@@ -162,10 +174,11 @@ class worker_actor : public whole_worker_handle::base {
 
 }  // namespace
 
-worker_handle spawn_worker(caf::actor_system& system, const peer_handle& peer, worker_setup setup) {
+worker_handle spawn_worker(actor_owner& owner, const peer_handle& peer, worker_setup setup) {
   if (const auto problem = check_options(setup.options); !problem.empty())
     throw std::invalid_argument(problem);
-  const whole_worker_handle worker = system.spawn<worker_actor>(peer, std::move(setup));
+  const whole_worker_handle worker =
+      spawn_actor<worker_actor>(owner, {actor_kind::worker}, &owner, peer, std::move(setup));
   caf::anon_send(peer, set_application{worker});
   return worker;
 }

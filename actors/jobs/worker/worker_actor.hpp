@@ -38,7 +38,7 @@ using worker_handle = caf::typed_actor<caf::reacts_to<stop_worker>>;
 /// worker's end, by `stop_worker` or by an exit message, ends its sandbox but not the peer.
 ///
 /// Errors: throws std::invalid_argument with the sentence of `check_options`.
-worker_handle spawn_worker(caf::actor_system& system, const peer_handle& peer, worker_setup setup);
+worker_handle spawn_worker(actor_owner& owner, const peer_handle& peer, worker_setup setup);
 
 /// The options of a worker's peer.
 peer_options worker_peer_options(std::shared_ptr<const messages::identity> identity,

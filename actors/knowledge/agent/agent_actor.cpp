@@ -1,8 +1,9 @@
 #include "actors/knowledge/agent/agent_actor.hpp"
 
-#include <caf/actor_system.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
+
+#include "actors/core/spawn/spawn_actor.hpp"
 
 namespace starling::knowledge {
 
@@ -79,10 +80,10 @@ class agent_actor : public whole_agent_handle::base {
 
 }  // namespace
 
-agent_handle spawn_agent(caf::actor_system& system, const actors::peer_handle& peer,
+agent_handle spawn_agent(actors::actor_owner& owner, const actors::peer_handle& peer,
                          std::shared_ptr<agent_core> core, agent_outputs outputs) {
-  const whole_agent_handle spawned =
-      system.spawn<agent_actor>(peer, std::move(core), std::move(outputs));
+  const whole_agent_handle spawned = actors::spawn_actor<agent_actor>(
+      owner, {actors::actor_kind::agent}, peer, std::move(core), std::move(outputs));
   caf::anon_send(peer, actors::set_application{spawned});
   return spawned;
 }

@@ -22,7 +22,7 @@ struct agent_outputs {
 
 /// Starts an agent as the application of `peer`, which has the same identity and no links yet. An
 /// exit message ends the agent, but not the peer.
-agent_handle spawn_agent(caf::actor_system& system, const actors::peer_handle& peer,
+agent_handle spawn_agent(actors::actor_owner& owner, const actors::peer_handle& peer,
                          std::shared_ptr<agent_core> core, agent_outputs outputs);
 
 /// The system's steady and wall clocks.

@@ -4,11 +4,9 @@
 #include <iostream>
 #include <list>
 
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
-#include <caf/logger.hpp>
 #include <caf/send.hpp>
 
+#include "actors/core/spawn/runtime_driver.hpp"
 #include "actors/knowledge/agent/agent_actor.hpp"
 #include "actors/network/peer/host/peer_listener_driver.hpp"
 #include "actors/network/peer/runtime/peer_runtime_driver.hpp"
@@ -17,15 +15,6 @@
 namespace starling::knowledge {
 
 namespace {
-
-/// The agent and its peer share one thread, so a message between them wakes nobody.
-struct agent_system_config : caf::actor_system_config {
-  agent_system_config() {
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", std::size_t{1});
-    set("scheduler.max-throughput", std::size_t{64});
-  }
-};
 
 constexpr const char* before_first_attempt = "not connected yet";
 
@@ -40,7 +29,7 @@ agent_error closed_agent_error() {
 }  // namespace
 
 struct agent_state::running {
-  explicit running(const actors::peer_options& options) : runtime(system, {options}) {}
+  explicit running(const actors::peer_options& options) : runtime(system.owner(), {options}) {}
   running(const running&) = delete;
   running& operator=(const running&) = delete;
   ~running() {
@@ -55,8 +44,9 @@ struct agent_state::running {
     };
   }
 
-  agent_system_config config;
-  caf::actor_system system{config};
+  /// The agent and its peer share one thread, so a message between them wakes nobody.
+  actors::actor_runtime system{{.messages_per_turn = 64},
+                               {"the agent", actors::escalation::end_process}};
   actors::peer_runtime runtime;
   agent_handle actor;
   std::unique_ptr<transports::listener> shared_memory;
@@ -82,10 +72,8 @@ agent_state::agent_state(const agent_options& options, bool is_coordinator)
         messages::to_hex(former->id().bytes()) +
         " have moved; unless it was banned, a renewal would keep the id");
   running_ = std::make_unique<running>(peer);
-  running_->actor = spawn_agent(running_->system, running_->runtime.peer(), std::move(core),
+  running_->actor = spawn_agent(running_->system.owner(), running_->runtime.peer(), std::move(core),
                                 {std::bind_front(&graph_watchers::publish, watchers), log});
-  // CAF has noted the system in this thread, which may outlive it.
-  caf::logger::set_current_actor_system(nullptr);
   if (!is_coordinator || options.transport != agent_transport::shared_memory) return;
   auto listener =
       transports::listen_shm(transports::parse_endpoint(coordinator_shm_url(id)).value(),
@@ -120,7 +108,12 @@ void agent_state::run(const std::function<void(agent_core&, actors::peer_time)>&
   try {
     done.get();
   } catch (const std::future_error&) {
-    throw agent_error(fault::storage, "the agent has crashed; open its folder again");
+    try {
+      running_->system.owner().throw_if_failed();
+    } catch (const std::exception& error) {
+      throw agent_error(fault::storage, error.what() + std::string("; open its folder again"));
+    }
+    throw closed_agent_error();
   }
   if (thrown) std::rethrow_exception(thrown);
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "messages/threads/thread_driver.hpp"
+
 namespace starling::knowledge {
 
 namespace {
@@ -17,7 +19,16 @@ graph_watch graph_watchers::add(std::string name, bool is_prefix, graph_callback
   std::unique_lock lock(mutex_);
   const auto number = ++last_number_;
   watchers_.emplace(number, watcher{std::move(name), is_prefix, std::move(shared)});
-  if (!stopped_ && !thread_.joinable()) thread_ = std::thread([this] { run(); });
+  const auto skip_changes = [this](const std::exception_ptr& problem) {
+    std::unique_lock held(mutex_);
+    running_ = 0;
+    changed_.notify_all();
+    held.unlock();
+    log_(std::string("warning: a graph callback has failed: ") + messages::text_of(problem));
+    return messages::after_failure::restart;
+  };
+  if (!stopped_ && !thread_.joinable())
+    thread_ = messages::start_thread(skip_changes, [this] { run(); });
   lock.unlock();
   return {this, [self = shared_from_this(), number](void*) { self->remove(number); }};
 }

@@ -43,7 +43,7 @@ class graph_watchers : public std::enable_shared_from_this<graph_watchers> {
   std::uint64_t last_number_ = 0;
   std::uint64_t running_ = 0;  ///< The watcher whose callback runs, or 0.
   bool stopped_ = false;
-  std::thread thread_;
+  std::jthread thread_;
 };
 
 }  // namespace starling::knowledge

@@ -14,6 +14,7 @@
 
 #include "actors/knowledge/agent/agent_driver.hpp"
 #include "actors/knowledge/gun/gun_router.hpp"
+#include "messages/threads/thread_driver.hpp"
 #include "messages/types/text_bytes.hpp"
 #include "transports/http/channel/options.hpp"
 #include "transports/http/server_driver.hpp"
@@ -117,14 +118,20 @@ class gun_relay::state {
                     gun_rejection,
                     [](std::string_view /*reason*/) {},
                     [] { return "Cache-Control: no-store\r\n"; }});
-    thread_ = std::thread([this] { run(); });
+    // Messages may be lost, so the clients must connect again, and then send what they have.
+    const auto disconnect_all = [this](const std::exception_ptr& /*problem*/) {
+      for (const auto& entry : channels_) entry.second->close();
+      return messages::after_failure::restart;
+    };
+    thread_ = messages::start_thread(disconnect_all, [this] { run(); });
   }
   state(const state&) = delete;
   state& operator=(const state&) = delete;
 
   ~state() {
     watch_.reset();
-    post([this] { stopped_ = true; });
+    stopped_ = true;
+    post([] {});
     thread_.join();
     server_.reset();  // It closes the channels, whose last events still use the queue.
   }
@@ -235,11 +242,11 @@ class gun_relay::state {
   // Of `thread_`.
   gun_router router_;
   std::map<gun_client_id, std::shared_ptr<transports::channel>> channels_;
-  bool stopped_ = false;
+  std::atomic<bool> stopped_ = false;
 
   std::unique_ptr<transports::http_server> server_;
   graph_watch watch_;
-  std::thread thread_;
+  std::jthread thread_;
 };
 
 gun_relay::gun_relay(agent& host, const gun_options& options)

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "actors/core/plan/plan.hpp"
+#include "actors/core/spawn/owned_actor.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
 #include "messages/codec/decode.hpp"
 #include "messages/codec/encode.hpp"
@@ -95,6 +96,10 @@ void channel_actor::on_exit() {
   courier_ = nullptr;
   reception_ = nullptr;
   shared_.reset();
+}
+
+void channel_actor::on_exception(const std::exception_ptr& problem) {
+  if (!opened_) send(courier_, reception_found{nullptr, failure_text(problem)});
 }
 
 void channel_actor::connect() {

@@ -36,6 +36,8 @@ class channel_actor : public channel_handle::base {
 
   behavior_type make_behavior() override;
   void on_exit() override;
+  /// A courier that has no connection yet does not monitor it, and must still dial again.
+  void on_exception(const std::exception_ptr& problem);
 
  private:
   void connect();

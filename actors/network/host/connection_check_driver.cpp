@@ -1,7 +1,5 @@
 #include "actors/network/host/connection_check_driver.hpp"
 
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <chrono>
 #include <map>
 #include <thread>
@@ -17,19 +15,13 @@ std::vector<std::size_t> unreachable_hosts(const std::shared_ptr<const plan>& sh
   constexpr auto period = std::chrono::milliseconds(100);
   constexpr int lasting = 10;  // periods in which a rejection would have arrived
   const auto& options = shared->options.hosts;
-  caf::actor_system_config config;
-  configure_host(config, options, *settings);
-  caf::actor_system system(config);
+  const actor_runtime runtime(host_scheduler(2, options, *settings), {});
   const auto wires = std::make_shared<wiring>();
   wires->shared = shared;
   wires->members = std::make_shared<directory>(0);
-  host_actors hosts(system, wires, settings, notice_exchange{notice_board({shared->options.name})});
-  try {
-    hosts.open();
-  } catch (...) {
-    hosts.dismiss();
-    throw;
-  }
+  host_actors hosts(runtime.system(), wires, settings,
+                    notice_exchange{notice_board({shared->options.name})});
+  hosts.open();
   std::vector<std::size_t> missing;
   for (std::size_t i = 0; i < options.list.size(); ++i) {
     if (shared->home->speaks_with(i) && !options.list[i].is_seat()) missing.push_back(i);
@@ -45,6 +37,7 @@ std::vector<std::size_t> unreachable_hosts(const std::shared_ptr<const plan>& sh
   }
   std::this_thread::sleep_for(lasting * period);  // the others may be checking too
   hosts.finish(true);
+  hosts.throw_if_failed();
   return missing;
 }
 

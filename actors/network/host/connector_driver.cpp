@@ -11,6 +11,7 @@
 #include <caf/io/middleman.hpp>
 #include <caf/send.hpp>
 
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "actors/network/host/caf/scribe_driver.hpp"
 #include "actors/network/host/channel_actor.hpp"
 
@@ -35,7 +36,8 @@ connector_driver::behavior_type connector_driver::make_behavior() {
       [this](const connect_to& to) {
         const auto courier = caf::actor_cast<courier_handle>(current_sender());
         if (to.where.channel) {
-          spawn<channel_actor>(courier, *to.where.channel, options_, shared_);
+          spawn_actor<channel_actor>(*owner_, {actor_kind::channel, on_failure::restart}, courier,
+                                     *to.where.channel, options_, shared_);
         } else if (needs_tls(to.where) && !tls_) {
           send(courier, reception_found{nullptr, "beyond this machine, and no TLS"});
         } else {

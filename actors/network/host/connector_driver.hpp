@@ -25,9 +25,10 @@ messages::agreement_seed fresh_agreement_seed();
 /// channel connects by itself, with an actor that stands for its other end.
 class connector_driver : public connector_handle::base {
  public:
-  connector_driver(caf::actor_config& config, bool tls, transports::channel_options options,
-                   std::shared_ptr<const plan> shared)
+  connector_driver(caf::actor_config& config, actor_owner* owner, bool tls,
+                   transports::channel_options options, std::shared_ptr<const plan> shared)
       : connector_handle::base(config),
+        owner_(owner),
         tls_(tls),
         options_(std::move(options)),
         shared_(std::move(shared)) {}
@@ -44,6 +45,7 @@ class connector_driver : public connector_handle::base {
   void dial(const courier_handle& courier, const actors::address& where);
   void greet(const attempt& reached);
 
+  actor_owner* owner_;
   bool tls_;
   transports::channel_options options_;
   std::shared_ptr<const plan> shared_;

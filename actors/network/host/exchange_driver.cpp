@@ -6,9 +6,6 @@
 #include <stdexcept>
 #include <utility>
 
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
-
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/host_driver.hpp"
 #include "actors/network/host/notice_actor.hpp"
@@ -38,8 +35,10 @@ std::int64_t microseconds_now() {
   return std::chrono::duration_cast<microseconds>(now).count();
 }
 
-heard wait_for(std::future<heard> all, const std::atomic<bool>& interrupt) {
+heard wait_for(std::future<heard> all, const host_actors& hosts,
+               const std::atomic<bool>& interrupt) {
   while (all.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
+    hosts.throw_if_failed();
     if (interrupt) return messages::failure{std::string("interrupted")};
   }
   return all.get();
@@ -63,24 +62,21 @@ messages::result<std::shared_ptr<const messages::notices>, std::string> exchange
   auto all = promise->get_future();
   what.done = [promise](heard result) { promise->set_value(std::move(result)); };
 
-  caf::actor_system_config config;
-  configure_host(config, o.hosts, settings);
-  config.set("scheduler.policy", caf::atom("sharing"));
-  config.set("scheduler.max-threads", std::size_t{2});
-  caf::actor_system system(config);
+  const actor_runtime runtime(host_scheduler(2, o.hosts, settings), {});
   auto wires = std::make_shared<wiring>();
   wires->shared = std::move(shared);
   wires->members = std::make_shared<directory>(0);
-  host_actors hosts(system, wires, std::make_shared<const host_settings>(settings),
+  host_actors hosts(runtime.system(), wires, std::make_shared<const host_settings>(settings),
                     std::move(what));
   heard result = messages::failure{std::string()};
   try {
     hosts.open();
-    result = wait_for(std::move(all), interrupt);
+    result = wait_for(std::move(all), hosts, interrupt);
   } catch (const std::runtime_error& e) {
     result = messages::failure{std::string(e.what())};
   }
   hosts.finish(true);
+  hosts.throw_if_failed();
   if (!result) return messages::failure{result.error()};
   result->settled = true;
   return std::make_shared<const messages::notices>(*std::move(result));

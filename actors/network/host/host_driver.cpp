@@ -11,12 +11,12 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/io/middleman.hpp>
-#include <caf/logger.hpp>
 #include <caf/openssl/manager.hpp>
 #include <caf/send.hpp>
 
 #include "actors/audit/audit_log_driver.hpp"
 #include "actors/core/resources/page_advice_driver.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "actors/network/host/caf/caf_port_driver.hpp"
 #include "actors/network/host/caf/tls_failures_driver.hpp"
 #include "actors/network/host/caf/tls_guard_driver.hpp"
@@ -88,6 +88,11 @@ bool is_in_use(const Listening& tried) {
   return !tried && tried.error().find("in use") != std::string::npos;
 }
 
+/// A channel ends with its courier or the reception, once it has sent their last frames.
+void end_connections(actor_owner& owner) {
+  owner.ask_to_end(actor_kind::channel);
+}
+
 std::string cannot_listen(const std::string& at, const std::string& why) {
   return at + " cannot be listened on: " + why;
 }
@@ -111,26 +116,36 @@ void configure_host(caf::actor_system_config& config, const hosts_options& hosts
   config.openssl_cafile = settings.authority.string();
 }
 
+runtime_options host_scheduler(std::size_t threads, const hosts_options& hosts,
+                               const host_settings& settings) {
+  return {.threads = threads,
+          .add_remoting = [&](auto& config) { configure_host(config, hosts, settings); }};
+}
+
 host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring>& wires,
                          const supervisor_handle& supervisor,
                          std::shared_ptr<const host_settings> settings)
-    : host_actors(system, wires, settings, [&](auto over) -> muster_handle {
-        return system.spawn<muster_actor>(muster_of(*wires->shared, settings->absent),
-                                          std::shared_ptr<const wiring>(wires), supervisor,
-                                          std::move(over), *settings);
+    : host_actors(system, wires, settings, [&](actor_owner& owner, auto over) -> muster_handle {
+        return spawn_actor<muster_actor>(
+            owner, {actor_kind::muster}, muster_of(*wires->shared, settings->absent),
+            std::shared_ptr<const wiring>(wires), supervisor, std::move(over), *settings);
       }) {}
 
 host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring>& wires,
                          std::shared_ptr<const host_settings> settings, notice_exchange what)
-    : host_actors(system, wires, std::move(settings), [&](auto over) -> muster_handle {
-        return system.spawn<notice_actor>(std::move(what), std::shared_ptr<const wiring>(wires),
-                                          std::move(over));
-      }) {}
+    : host_actors(
+          system, wires, std::move(settings), [&](actor_owner& owner, auto over) -> muster_handle {
+            return spawn_actor<notice_actor>(owner, {actor_kind::notice}, std::move(what),
+                                             std::shared_ptr<const wiring>(wires), std::move(over));
+          }) {}
 
 host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring>& wires,
                          std::shared_ptr<const host_settings> settings,
                          const muster_maker& make_muster)
-    : system_(system), wires_(wires), settings_(std::move(settings)) {
+    : system_(system),
+      wires_(wires),
+      settings_(std::move(settings)),
+      owner_(system, {.name = "the host", .parent = wires->owner, .on_failure = end_connections}) {
   const auto& shared = *wires->shared;
   if (settings_->tls())
     guard_tls(shared.between_hosts, shared.home->hosts(), tls_failure_log(settings_, shared));
@@ -140,28 +155,36 @@ host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring
   auto over = std::make_shared<std::promise<farewell>>();
   over_ = over->get_future();
   const std::shared_ptr<const wiring> wired = wires;
-  muster_ = make_muster(std::move(over));
+  muster_ = make_muster(*owner_, std::move(over));
   if (settings_->audit) {
     settings_->audit->attach([to = muster_](std::size_t host, std::vector<std::uint8_t> message) {
       caf::anon_send(to, posting_wanted{std::string(cosign_topic), std::move(message), host});
     });
   }
-  connector_ = system.spawn<connector_driver>(settings_->tls(),
-                                              channel_options_of(settings_, shared), wires->shared);
+  connector_ =
+      spawn_actor<connector_driver>(*owner_, {actor_kind::connector}, &*owner_, settings_->tls(),
+                                    channel_options_of(settings_, shared), wires->shared);
   wires->hosts.resize(shared.options.hosts.list.size());
   for (std::size_t i = 0; i < wires->hosts.size(); ++i) {
     if (!shared.home->speaks_with(i)) continue;
     // Of two hosts the later one connects.
-    wires->hosts[i] = system.spawn<courier_actor>(i, wired, *settings_, muster_,
-                                                  i < here ? connector_ : connector_handle{});
+    wires->hosts[i] =
+        spawn_actor<courier_actor>(*owner_, {actor_kind::courier}, i, wired, *settings_, muster_,
+                                   i < here ? connector_ : connector_handle{});
   }
-  reception_ = system.spawn<reception_actor>(wired);
+  reception_ = spawn_actor<reception_actor>(*owner_, {actor_kind::reception}, wired);
   if (!shared.options.hosts.list.front().membership.empty()) {
     const auto& listed = shared.options.hosts.list[here].address;
-    membership_ = system.spawn<membership_actor>(
-        wired, settings_->self, settings_->listen.empty() ? listed : settings_->listen,
-        settings_->on_news, datagrams_waiting_);
+    membership_ =
+        spawn_actor<membership_actor>(*owner_, {actor_kind::membership}, wired, settings_->self,
+                                      settings_->listen.empty() ? listed : settings_->listen,
+                                      settings_->on_news, datagrams_waiting_);
   }
+}
+
+host_actors::~host_actors() {
+  dismiss();
+  owner_->wait_for_actors();
 }
 
 void host_actors::open() {
@@ -228,10 +251,8 @@ void host_actors::listen(const transports::endpoint& at) {
     auto gate = std::make_shared<channel_gate>();
     gate->channel = guest.get();
     const channel_handle stands =
-        system_.spawn<channel_actor>(reception_, std::move(guest), gate, wires_->shared);
-    // Spawning leaves a reference to the system with this thread, which outlives it; the system
-    // would wait for that for ever.
-    caf::logger::set_current_actor_system(nullptr);
+        spawn_actor<channel_actor>(*owner_, {actor_kind::channel, on_failure::restart}, reception_,
+                                   std::move(guest), gate, wires_->shared);
     return events_of(stands, std::move(gate));
   };
   const auto options = channel_options_of(settings_, *wires_->shared);
@@ -277,6 +298,9 @@ farewell host_actors::finish(bool leaving, std::vector<std::uint8_t> result) {
 
 farewell host_actors::wait_for_others(bool leaving, std::vector<std::uint8_t> result) {
   caf::anon_send(muster_, swarm_done{leaving, std::move(result)});
+  while (over_.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready) {
+    if (owner_->has_failed()) return {};
+  }
   return over_.get();
 }
 
@@ -288,16 +312,12 @@ void host_actors::await_cosignatures(bool patient) {
 }
 
 void host_actors::dismiss() {
+  if (std::exchange(is_dismissed_, true)) return;
   if (settings_->audit) settings_->audit->attach(nullptr);
   if (membership_) caf::anon_send(membership_, membership_ends{});
   listener_.reset();
   end_handshakes();
-  for (const auto& courier : wires_->hosts) {
-    if (courier) caf::anon_send_exit(courier, caf::exit_reason::user_shutdown);
-  }
-  caf::anon_send_exit(reception_, caf::exit_reason::user_shutdown);
-  caf::anon_send_exit(connector_, caf::exit_reason::user_shutdown);
-  caf::anon_send_exit(muster_, caf::exit_reason::user_shutdown);
+  end_connections(*owner_);
   messages::tensor_pool().resize(messages::block_pool::default_bytes_max);
 }
 

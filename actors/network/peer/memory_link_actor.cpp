@@ -8,11 +8,11 @@
 #include <vector>
 
 #include <caf/actor_clock.hpp>
-#include <caf/actor_system.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "transports/emulation/emulated_link.hpp"
 
 namespace starling::actors {
@@ -142,9 +142,10 @@ class memory_link_actor : public memory_link_ends_handle::base {
 
 }  // namespace
 
-memory_link_handle spawn_memory_link(caf::actor_system& system, memory_link_end first,
+memory_link_handle spawn_memory_link(actor_owner& owner, memory_link_end first,
                                      memory_link_end second, memory_link_options options) {
-  return system.spawn<memory_link_actor>(std::move(first), std::move(second), std::move(options));
+  return spawn_actor<memory_link_actor>(owner, {actor_kind::memory_link}, std::move(first),
+                                        std::move(second), std::move(options));
 }
 
 }  // namespace starling::actors

@@ -31,7 +31,7 @@ using memory_link_handle = caf::typed_actor<caf::reacts_to<cut_link>>;
 
 /// Joins two peers of one actor system. The link lives until either peer closes it or it is cut.
 /// It uses only the actor clock, so it runs on virtual time.
-memory_link_handle spawn_memory_link(caf::actor_system& system, memory_link_end first,
+memory_link_handle spawn_memory_link(actor_owner& owner, memory_link_end first,
                                      memory_link_end second, memory_link_options options = {});
 
 }  // namespace starling::actors

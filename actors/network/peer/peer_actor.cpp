@@ -10,10 +10,10 @@
 #include <variant>
 
 #include <caf/actor_clock.hpp>
-#include <caf/actor_system.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "actors/network/peer/peer_core.hpp"
 #include "actors/network/peer/peer_handles_actor.hpp"
 
@@ -136,12 +136,12 @@ peer_environment simulated_environment(std::chrono::seconds offset) {
   }};
 }
 
-peer_handle spawn_peer(caf::actor_system& system, peer_options options,
-                       peer_environment environment) {
+peer_handle spawn_peer(actor_owner& owner, peer_options options, peer_environment environment) {
   if (const auto problem = check_options(options); !problem.empty()) {
     throw std::invalid_argument(problem);
   }
-  return system.spawn<peer_actor>(std::move(options), std::move(environment));
+  return spawn_actor<peer_actor>(owner, {actor_kind::peer}, std::move(options),
+                                 std::move(environment));
 }
 
 }  // namespace starling::actors

@@ -18,6 +18,8 @@
 
 namespace starling::actors {
 
+class actor_owner;
+
 /// From a peer to its application.
 struct from_peer {
   peer_event event;
@@ -91,8 +93,7 @@ peer_environment simulated_environment(std::chrono::seconds offset = {});
 /// Starts a peer. Stop it with an exit message: it then says goodbye on all links and closes them.
 ///
 /// Errors: throws std::invalid_argument with the sentence of `check_options`.
-peer_handle spawn_peer(caf::actor_system& system, peer_options options,
-                       peer_environment environment = {});
+peer_handle spawn_peer(actor_owner& owner, peer_options options, peer_environment environment = {});
 
 }  // namespace starling::actors
 

@@ -9,6 +9,7 @@
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
+#include "deploy/server/federation/client/confirmation_driver.hpp"
 #include "deploy/server/federation/client/membership_driver.hpp"
 #include "deploy/server/federation/hub/hub_driver.hpp"
 #include "deploy/server/federation/pages/controls.hpp"
@@ -60,18 +61,11 @@ void serve_with_certificate(const member& self, const std::string& address) {
     const auto left = expires - seconds_now();
     return left <= std::chrono::days(15) || (left <= std::chrono::days(30) && runs.is_idle());
   };
-  std::exception_ptr failure;
-  try {
-    for (; !asked_to_end() && !is_due();
-         std::this_thread::sleep_for(std::chrono::milliseconds(250)))
-      runs.tick();
-  } catch (...) {
-    failure = std::current_exception();
-  }
+  for (; !asked_to_end() && !is_due(); std::this_thread::sleep_for(std::chrono::milliseconds(250)))
+    runs.tick();
   runs.stop();
   jobs.stop();
   server.close();
-  if (failure) std::rethrow_exception(failure);
 }
 
 void serve_hub(const hub_arguments& a) {
@@ -131,13 +125,13 @@ void add_roster_commands(CLI::App& group) {
         change_roster(authority(a), [&](roster& next) {
           next.admit(a.name, {a.peer, a.role, now}, now);
         });
-        print(a.name + " is admitted\n");
+        print(a.name + " is admitted\n" + unless_hub_confirms(authority(a)));
       });
   subcommand<arguments> removes(
       group, "remove", "Remove a member, and end its runs", [=](const arguments& a) {
         change_roster(authority(a),
                       [&](roster& next) { next.remove(a.name, milliseconds_since_1970()); });
-        print(a.name + " is removed\n");
+        print(a.name + " is removed\n" + unless_hub_confirms(authority(a)));
       });
   for (auto* one : {&invites, &admits, &removes}) {
     one->option("DIR", &arguments::folder, "The folder with the authority's key");

@@ -1,6 +1,7 @@
 // What a site's data steward decides, and the record of it.
 #include "deploy/cli/federation/federation_commands.hpp"
 #include "deploy/report/figures/text_table.hpp"
+#include "deploy/server/federation/client/confirmation_driver.hpp"
 #include "deploy/server/federation/pages/record_views.hpp"
 #include "deploy/server/federation/site/retention_driver.hpp"
 #include "messages/text/printable.hpp"
@@ -147,6 +148,7 @@ void add_steward_commands(CLI::App& group) {
         decide(a.site(), run, approves, a.act());
         print(short_id(run) + (approves ? " is approved\n" : " is denied\n"));
       }
+      print(unless_confirmed(a.site()));
     };
   };
   steward_command pending(group, "pending",
@@ -166,6 +168,7 @@ void add_steward_commands(CLI::App& group) {
                            const auto count = revoke_code(a.site(), a, a.act());
                            require(count > 0, "no approval matches; see `starling site approvals`");
                            print("approvals revoked: " + std::to_string(count) + '\n');
+                           print(unless_confirmed(a.site()));
                          });
   steward_command erase(
       group, "delete",
@@ -173,6 +176,7 @@ void add_steward_commands(CLI::App& group) {
       [](const arguments& a) {
         for (const auto& id : delete_runs(a.site(), a.runs, a.project, a.act()))
           print(short_id(id) + " is deleted\n");
+        print(unless_confirmed(a.site()));
       });
   steward_command reconcile(
       group, "reconcile", "After a restore, add to the ledgers what the site has signed",

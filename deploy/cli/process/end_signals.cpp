@@ -69,6 +69,10 @@ void work_has_begun() {
   working.store(true);
 }
 
+void ask_to_end() {
+  asked.store(true);
+}
+
 const std::atomic<bool>& asked_to_end() {
   return asked;
 }

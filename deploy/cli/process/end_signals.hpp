@@ -21,6 +21,9 @@ void count_stop_as_success();
 /// Whether such a stop has been requested.
 bool stopped_successfully();
 
+/// As a signal would, after a failure.
+void ask_to_end();
+
 /// Whether the process has been asked to end.
 const std::atomic<bool>& asked_to_end();
 

@@ -5,11 +5,11 @@
 #include <exception>
 #include <mutex>
 #include <optional>
-#include <thread>
 #include <utility>
 #include <variant>
 #include <vector>
 
+#include "actors/core/jury/thread_workers_driver.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
 #include "deploy/library/extension/extensions.hpp"
@@ -49,12 +49,8 @@ class crew {
   void work() {
     if (cells_.empty()) return;
     check();
-    {
-      std::vector<std::jthread> threads;
-      const std::size_t jobs = std::min(std::max<std::size_t>(settings_.jobs, 1), cells_.size());
-      for (std::size_t i = 1; i < jobs; ++i) threads.emplace_back([this] { take_cells(); });
-      take_cells();
-    }
+    const std::size_t jobs = std::min(std::max<std::size_t>(settings_.jobs, 1), cells_.size());
+    actors::thread_workers(jobs).each(jobs, [this](std::size_t /*job*/) { take_cells(); });
     if (failure_) std::rethrow_exception(failure_);
   }
 

@@ -99,6 +99,7 @@ struct actors_case {
   std::size_t rounds = 10;
   std::size_t fanout = 1;
   std::size_t threads = 0;
+  std::string metrics{};  ///< HOST:PORT, where they are served meanwhile.
 };
 std::vector<measurement> bench_actors(const actors_case& c);
 

@@ -9,6 +9,7 @@
 
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
+#include "actors/metrics/metrics_page_driver.hpp"
 #include "deploy/experiments/bench/bare_actors.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 
@@ -58,6 +59,12 @@ std::vector<measurement> bench_actors(const actors_case& c) {
     return std::make_unique<one_number>(static_cast<float>(id.value) /
                                         static_cast<float>(nodes - 1));
   };
+  std::unique_ptr<actors::metrics_page> page;
+  if (!c.metrics.empty()) {
+    auto listening = actors::metrics_page::listen(c.metrics);
+    if (!listening) throw invalid_swarm("--metrics", listening.error());
+    page = *std::move(listening);
+  }
   const auto before = static_cast<double>(resident_bytes());
   const auto start = std::chrono::steady_clock::now();
   auto ready = actors::prepare(o, own);

@@ -141,8 +141,8 @@ spec:
               find . -mindepth 1 -name lost+found -prune -o -user $(id -u) -exec chmod go= {} +
               exec starling ~command~ . --log json ~flag~
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-          livenessProbe: {httpGet: {path: /healthz, ~probe~}}
-          readinessProbe: {httpGet: {path: /readyz, ~probe~}}
+          livenessProbe: {httpGet: {path: /healthz, ~probe~}, timeoutSeconds: 5}
+          readinessProbe: {httpGet: {path: /readyz, ~probe~}, timeoutSeconds: 5}
           volumeMounts: [{name: files, mountPath: /files}, {name: state, mountPath: /state}]
       volumes:
         - {name: files, secret: {secretName: starling-~name~}}

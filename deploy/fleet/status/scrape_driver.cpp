@@ -1,15 +1,14 @@
 #include "deploy/fleet/status/scrape_driver.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <functional>
-#include <thread>
 
 #include <poll.h>
 
+#include "actors/core/jury/thread_workers_driver.hpp"
 #include "actors/system/child_driver.hpp"
 #include "deploy/fleet/guard.hpp"
 #include "transports/http/client_driver.hpp"
@@ -88,13 +87,8 @@ void fill(node_status& into, const answer& said) {
 /// Each of `all` by `ask`, several at once.
 void ask_all(std::vector<node_status>& all, const std::function<answer(std::size_t)>& ask) {
   std::signal(SIGPIPE, SIG_IGN);  // a lost connection is a status
-  std::atomic<std::size_t> next{0};
-  std::vector<std::jthread> askers;
-  for (std::size_t i = 0; i < std::min(asked_at_once, all.size()); ++i) {
-    askers.emplace_back([&] {
-      for (std::size_t one = next++; one < all.size(); one = next++) fill(all[one], ask(one));
-    });
-  }
+  actors::thread_workers(std::clamp<std::size_t>(all.size(), 1, asked_at_once))
+      .each(all.size(), [&](std::size_t one) { fill(all[one], ask(one)); });
 }
 
 }  // namespace

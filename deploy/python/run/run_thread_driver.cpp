@@ -6,6 +6,8 @@
 #include <thread>
 #include <utility>
 
+#include "messages/threads/thread_driver.hpp"
+
 namespace starling::python {
 
 namespace {
@@ -60,7 +62,7 @@ run_result run_on_thread(std::function<run_result()> run, trouble& errors) {
     return std::exchange(run, nullptr)();  // releases what it owns before the result is ready
   });
   const pending_run pending = task.get_future();
-  std::thread worker(std::move(task));
+  auto worker = messages::start_thread(std::move(task));
   if (wait_for_end(pending, errors)) {
     worker.join();
   } else {

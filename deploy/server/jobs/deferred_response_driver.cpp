@@ -1,5 +1,7 @@
 #include "deploy/server/jobs/deferred_response_driver.hpp"
 
+#include "messages/threads/thread_driver.hpp"
+
 namespace starling::deploy {
 
 deferred_response::deferred_response(const http_request& request)
@@ -20,7 +22,10 @@ http_response deferred_response::response() const {
 }
 
 background_thread::background_thread()
-    : thread_(std::bind_front(&background_thread::serve, this)) {}
+    : thread_(messages::start_thread(
+          // The request that it could not answer runs into its time limit.
+          [](const std::exception_ptr& /*problem*/) { return messages::after_failure::restart; },
+          [this](const std::stop_token& stop) { serve(stop); })) {}
 
 http_response background_thread::run(const http_request& request, handler work) {
   const deferred_response deferred(request);

@@ -1,6 +1,8 @@
 #include "deploy/server/live/live_site_driver.hpp"
 
+#include "actors/core/spawn/health_driver.hpp"
 #include "actors/metrics/metric_text_driver.hpp"
+#include "actors/metrics/process_metrics_driver.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/library/extension/installed_model.hpp"
 #include "deploy/report/page/page_assets.hpp"
@@ -48,6 +50,19 @@ void require_scraper(const http_request& asked, const std::string& metrics_token
     http_guard(metrics_token, 1).admit(asked, http_guard::access::token, transports::now());
 }
 
+http_response health_answer() {
+  if (const auto problem = actors::health_problem(); !problem.empty())
+    throw http_error(503, "not_healthy", problem);
+  return {200, "ok\n", "text/plain; charset=utf-8"};
+}
+
+/// These wait for the job queue, which must not delay the routes that only show the training.
+http_route overview_route(const char* path, decltype(http_route::handler) handler,
+                          http_guard::access access) {
+  const std::size_t body_bytes_max = access == http_guard::access::token ? 1U << 20U : 0;
+  return {"GET", path, std::move(handler), access, body_bytes_max, {"overview"}};
+}
+
 /// Nothing in it is of the swarm.
 http_route fixed_route(const char* path, const std::string& type, std::string_view body) {
   const http_response answer{200, std::string(body), type + "; charset=utf-8",
@@ -67,6 +82,7 @@ void live_site::open(standing more) {
   using enum http_guard::access;
   more_ = std::move(more);
   const auto ready = [this](const auto&...) {
+    health_answer();
     if (more_.check_ready) {
       more_.check_ready();
     } else if (view().known.result.rounds == 0) {
@@ -88,10 +104,6 @@ void live_site::open(standing more) {
         200, "", "text/event-stream", "X-Accel-Buffering: no\r\n",
         [this, shown = decltype(parts_)()]() mutable { return next_event(shown); }};
   };
-  // These wait for the job queue, which must not delay the routes that only show the training.
-  const auto overview_route = [](const char* path, auto handler, http_guard::access access) {
-    return http_route{"GET", path, handler, access, access == token ? 1U << 20U : 0, {"overview"}};
-  };
   more_.routes.insert(
       more_.routes.end(),
       {fixed_route("/", "text/html", embedded::page_html),
@@ -99,13 +111,21 @@ void live_site::open(standing more) {
        fixed_route("/page.js", "text/javascript",
                    std::string(page_script()).append(embedded::page_js) + more_.script),
        fixed_route("/openapi.json", "application/json", openapi_text(more_.routes)),
-       fixed_route("/healthz", "text/plain", "ok\n"),
+       {"GET",
+        "/healthz",
+        [](const auto&...) { return health_answer(); },
+        anybody,
+        0,
+        {"health", 1}},
        overview_route("/readyz", ready, anybody),
        overview_route(
            "/metrics",
-           [this, &of = *server_](const http_request& asked, const auto&) {
+           [this, &of = *server_, process = std::make_shared<actors::process_metrics>()](
+               const http_request& asked, const auto&) {
              require_scraper(asked, more_.metrics_token);
-             return metrics(of);
+             auto answer = metrics(of);
+             answer.body += process->text();
+             return answer;
            },
            more_.metrics_token.empty() ? token : anybody),
        overview_route("/api/v1/events", events, token),
@@ -216,8 +236,7 @@ http_response live_site::metrics(const web_server& of) const {
                     actors::metric_text("starling_api_refused_total",
                                         "API requests that were rejected, by reason.", "reason",
                                         {refused.begin(), refused.end()});
-  return {200, text + actors::build_metric_text() + actors::memory_metric_text(),
-          "text/plain; version=0.0.4"};
+  return {200, text + actors::build_metric_text(), "text/plain; version=0.0.4"};
 }
 
 }  // namespace starling::deploy

@@ -9,13 +9,14 @@ paths:
   /healthz:
     get:
       operationId: getHealth
-      summary: Check that the process is alive.
+      summary: Check that the process's actors answer.
       tags: [watch]
       security: []
       responses:
         200:
-          description: It is alive.
+          description: They answer.
           content: {text/plain: {schema: {type: string}}}
+        503: {$ref: "#/components/responses/Unavailable"}
         403: {$ref: "#/components/responses/Forbidden"}
         429: {$ref: "#/components/responses/TooMany"}
         500: {$ref: "#/components/responses/Failed"}

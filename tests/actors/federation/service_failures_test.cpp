@@ -1,10 +1,7 @@
 #include <doctest/doctest.h>
 
-#include <thread>
-
 #include "actors/federation/hub/hub_actor.hpp"
 #include "actors/federation/links/link_identity_driver.hpp"
-#include "actors/federation/site/site_actor.hpp"
 #include "messages/assertion.hpp"
 #include "tests/actors/federation/signed_plans.hpp"
 #include "tests/support/scratch_folder.hpp"
@@ -21,31 +18,7 @@ link_identity lone_member() {
   return self;
 }
 
-struct environment_without_memory final : site_environment {
-  std::optional<folder_state> changed_folder(const roster&, bool) override {
-    throw std::bad_alloc();
-  }
-  std::optional<site_event> carry_out(const site_effect&, const roster&) override { return {}; }
-  void show(json) override {}
-  site_event perform(const site_effect&, const std::function<void(site_event)>&) override {
-    return site_events::time_passed{};
-  }
-};
-
 }  // namespace
-
-TEST_CASE("a site's owner learns why its actor has failed") {
-  const auto self = lone_member();
-  peer_sessions sessions(self);
-  environment_without_memory environment;
-  const site_service site({"north", self.key, self.authority, {}, {}, {}, {}, {}, {}}, sessions,
-                          environment);
-  const auto serve = [&site] {
-    for (;; std::this_thread::yield()) site.throw_if_failed();
-  };
-  CHECK_THROWS_WITH(serve(), doctest::Contains("the site has failed: out of memory"));
-  sessions.stop();
-}
 
 TEST_CASE("a hub outlives an unreadable file, and ends at a failed assertion") {
   const support::scratch_folder folder;
@@ -65,6 +38,5 @@ TEST_CASE("a hub outlives an unreadable file, and ends at a failed assertion") {
   const doctest::Contains cause("the hub has failed: planted");
   CHECK_THROWS_WITH(hub.members(), cause);
   CHECK_THROWS_WITH(hub.view(), cause);
-  CHECK_THROWS_WITH(hub.throw_if_failed(), cause);
   sessions.stop();
 }

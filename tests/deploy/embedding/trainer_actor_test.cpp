@@ -9,8 +9,10 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
+#include "actors/core/spawn/owned_actor.hpp"
 #include "deploy/embedding/swarm_actor.hpp"
 #include "tests/deploy/embedding/small_training.hpp"
+#include "tests/support/scratch_folder.hpp"
 
 using namespace starling;
 using namespace std::chrono_literals;
@@ -49,6 +51,28 @@ caf::behavior counting_trainer(caf::event_based_actor* self, trainer_fault fault
               return ignored->push_back(promise);
             promise.deliver(
                 optimizers::measurement{{10}, {{"loss", request.model.parameters.values()[0]}}});
+          }};
+}
+
+/// Adds 1 to the first number, and the node's number plus 1 to the second. Their sum is the loss.
+/// It answers only once `together` nodes have a request open.
+caf::behavior lockstep_trainer(caf::event_based_actor* self, std::uint32_t together) {
+  const auto open = std::make_shared<std::vector<std::function<void()>>>();
+  const auto answer = [=](auto given) {
+    open->push_back(
+        [promise = self->make_response_promise(), given]() mutable { promise.deliver(given); });
+    if (open->size() < together) return;
+    for (const auto& deliver : std::exchange(*open, {})) deliver();
+  };
+  return {[=](const trainer_request::fit& request) {
+            fit_result trained{request.model.parameters, {{10}, {}}};
+            trained.parameters.mutate()[0] += 1;
+            trained.parameters.mutate()[1] += static_cast<float>(request.node.value + 1);
+            answer(trained);
+          },
+          [=](const trainer_request::evaluate& request) {
+            const auto numbers = request.model.parameters.values();
+            answer(optimizers::measurement{{10}, {{"loss", numbers[0] + numbers[1]}}});
           }};
 }
 
@@ -121,6 +145,94 @@ TEST_CASE_FIXTURE(trainers_application, "trainers that work ahead have a request
     REQUIRE(result.stopped_by == stop_reason::rounds_done);
     CHECK(result.model == by(trainer()).virtual_time(true).run().model);
   }
+}
+
+TEST_CASE_FIXTURE(trainers_application, "no setting makes a thread wait for a trainer") {
+  // The trainer answers nothing before all nodes have asked, so one thread that waits gets nowhere.
+  const auto check = [this](const swarm_options& options, auto adjust) {
+    const auto by = [&](const trainer_actor& one) {
+      auto what = swarm_builder(options).build().train(
+          actor_trainers([one](messages::node_id) { return one; }, messages::tensor(2), 20s,
+                         {{"body", 0, {1}}, {"head", 1, {1}}}));
+      adjust(what);
+      return what;
+    };
+    const auto together = caf::actor_cast<trainer_actor>(system.spawn(lockstep_trainer, 4U));
+    const auto result = by(together).threads(1).run();
+    const auto alone = caf::actor_cast<trainer_actor>(system.spawn(lockstep_trainer, 1U));
+    const auto expected = by(alone).virtual_time(true).run();
+    CHECK(result.warnings == expected.warnings);
+    CHECK(result.stopped_by == expected.stopped_by);
+    CHECK(result.model == expected.model);
+    CHECK(result.loss == expected.loss);
+    REQUIRE(result.sites.size() == 4);
+    CHECK(result.sites.back().joint_loss == expected.sites.back().joint_loss);
+    return std::pair(result, expected);
+  };
+  swarm_options options;
+  options.nodes = 4;
+  options.topology = topology::star{};
+  options.rounds.max = 4;
+  const auto as_it_is = [](training&) {};
+  SUBCASE("overlap with a vote") {
+    options.topology = topology::mesh{};
+    options.exchange.overlap = true;
+    options.coordination.mode = coordination_mode::vote;
+    CHECK(check(options, as_it_is).first.rounds == 4);
+  }
+  SUBCASE("personal layers") {
+    strategy::sgd how;
+    how.work.personal = {"head"};
+    options.strategy = how;
+    const auto [result, expected] = check(options, as_it_is);
+    REQUIRE(result.personal.size() == 4);
+    CHECK(result.personal.back().model.values()[1] == 4 * 4);
+    CHECK(result.personal.back().loss == 4 + 4 * 4);
+    CHECK(result.personal.back().joint_loss == 4);
+  }
+  SUBCASE("training alone") {
+    options.evaluation.alone = true;
+    CHECK(check(options, as_it_is).first.sites.back().loss == 4 + 4 * 4);
+  }
+  SUBCASE("a starting model") {
+    const support::scratch_folder folder;
+    static_cast<void>(small_training("rounds.max=1").report(folder.path()).run());
+    options.rounds.patience = 10;
+    const auto start = [&](training& what) {
+      what.started_from(folder.path() / "model.safetensors");
+    };
+    CHECK(check(options, start).first.loss == 0);  // each round makes it worse
+  }
+}
+
+TEST_CASE_FIXTURE(trainers_application, "a layout that does not cover the model is rejected") {
+  const auto nobody = [](messages::node_id) { return trainer_actor(); };
+  CHECK_THROWS_AS(
+      static_cast<void>(actor_trainers(nobody, messages::tensor(2), 1s, {{"a", 1, {2}}})),
+      invalid_swarm);
+  CHECK_THROWS_AS(
+      static_cast<void>(actor_trainers(nobody, messages::tensor(2), 1s, {{"a", 0, {3}}})),
+      invalid_swarm);
+}
+
+TEST_CASE_FIXTURE(trainers_application, "a node is restarted with the link to its trainer") {
+  actors::plant_actor_fault(actors::actor_kind::trainer_link, 3);
+  round_options rounds;
+  rounds.deadline = 1s;
+  const auto result = training_by(trainer(), topology::star{}, rounds).run();
+  CHECK(result.rounds == 6);
+  CHECK(result.restarts == 1);
+  CHECK(mentions(result, "a planted fault (in its trainer_link actor)"));
+}
+
+TEST_CASE_FIXTURE(trainers_application, "a swarm's actor that fails exits with the cause") {
+  const caf::scoped_actor self(system);
+  actors::plant_actor_fault(actors::actor_kind::swarm);
+  const auto swarm = training_by(trainer(), topology::star{}).max_rounds(1'000'000).spawn(system);
+  self->monitor(swarm);
+  self->receive([&](const caf::down_msg& down) {
+    CHECK(system.render(down.reason).find("a planted fault") != std::string::npos);
+  });
 }
 
 TEST_CASE_FIXTURE(trainers_application, "an initial model that is not finite is rejected") {

@@ -45,14 +45,12 @@ monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const pl
       on_checkpoint_(std::move(on_checkpoint)),
       done_(std::move(outcome)),
       batches_(std::move(batches)),
-      to_hosts_(std::move(to_hosts)) {
-  // What the program's callback or evaluator throws is thrown again where the run was begun.
-  set_exception_handler([this](std::exception_ptr& problem) -> caf::error {
-    if (plan_->live.pause) plan_->live.pause->release();
-    if (done_) done_->set_exception(problem);
-    done_.reset();
-    return caf::make_error(caf::sec::runtime_error);
-  });
+      to_hosts_(std::move(to_hosts)) {}
+
+/// What the program's callback or evaluator throws is thrown again where the run was begun.
+void monitor_actor::on_exception(const std::exception_ptr& problem) {
+  if (plan_->live.pause) plan_->live.pause->release();
+  if (const auto waiting = std::exchange(done_, nullptr)) waiting->set_exception(problem);
 }
 
 monitor_actor::behavior_type monitor_actor::make_behavior() {
@@ -107,6 +105,13 @@ void monitor_actor::release_held() {
     add_complete(report, now);
   }
   wake_at(held_.next_deadline(now), now);
+  if (!start_figures_) return;
+  if (!start_figures_->is_complete(now)) return wake_at(start_figures_->next_deadline(), now);
+  plan_->external->record(*std::exchange(start_figures_, nullptr), {});
+  for (const auto& report : before_start_figures_) {
+    if (!progress_.over()) add_complete(report, now);
+  }
+  before_start_figures_ = {};
 }
 
 bool monitor_actor::has_final_figures() {
@@ -117,15 +122,18 @@ bool monitor_actor::has_final_figures() {
     const auto round = last.best_round > 0 ? last.best_round : last.rounds;
     auto model = progress_.model_to_evaluate();
     if (model.empty() && last.succeeded()) model = last.model;
+    progress_.choose_personal_models();
     final_figures_ = members->request_final_figures(*plan_, model, {round});
     has_asked_for_final_figures_ = true;
   }
   const auto now = step_time(*plan_, clock());
-  if (!is_interrupted_ && !final_figures_->is_complete(now)) {
-    wake_at(final_figures_->next_deadline(), now);
+  for (const auto& batch : *final_figures_) {
+    if (is_interrupted_ || batch->is_complete(now)) continue;
+    wake_at(batch->next_deadline(), now);
     return false;
   }
-  members->record(*std::exchange(final_figures_, nullptr), {});
+  for (const auto& batch : *final_figures_) members->record(*batch, {});
+  final_figures_.reset();
   return true;
 }
 
@@ -144,6 +152,10 @@ void monitor_actor::wake_at(std::optional<messages::time_point> due, messages::t
 }
 
 void monitor_actor::add_complete(const member_report& report, messages::time_point now) {
+  if (!start_figures_ && plan_->external && plan_->external->is_asynchronous() &&
+      !plan_->evaluate && before_start_figures_.empty() && progress_.is_about_to_evaluate_start())
+    start_figures_ = plan_->external->request_start_figures(*plan_);
+  if (start_figures_) return before_start_figures_.push_back(report);
   if (on_refusal_ && !(report.refused.empty() && report.disputed.empty())) on_refusal_(report);
   if (plan_->live.pause && plan_->live.pause->abandoned() && !plan_->home) progress_.interrupt();
   publish(progress_.add(report, now));
@@ -152,6 +164,7 @@ void monitor_actor::add_complete(const member_report& report, messages::time_poi
 void monitor_actor::add_batch() {
   if (!batches_) return;
   for (auto& block : batches_->reports.take()) {
+    batches_->reports.count_as_handled(block.size());
     for (const auto& report : std::exchange(block, {})) add(report, step_time(*plan_, clock()));
   }
   release_held();
@@ -194,11 +207,6 @@ void monitor_actor::publish(std::vector<round_report> closed) {
   const auto now = step_time(*plan_, clock());
   const auto due = *next + time_paused(*plan_);
   if (std::exchange(armed_, due) != due) wake_after<monitor_handle>(*this, *plan_, *next - now);
-}
-
-caf::resumable::resume_result monitor_actor::resume(caf::execution_unit* worker,
-                                                    std::size_t messages_max) {
-  return resume_on_workers(*this, *plan_, worker, messages_max);
 }
 
 }  // namespace starling::actors

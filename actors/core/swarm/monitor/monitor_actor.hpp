@@ -28,8 +28,7 @@ class monitor_actor : public monitor_handle::base {
                 std::function<void(host_message)> to_hosts = {});
 
   behavior_type make_behavior() override;
-  caf::resumable::resume_result resume(caf::execution_unit* worker,
-                                       std::size_t messages_max) override;
+  void on_exception(const std::exception_ptr& problem);
 
   /// For a snapshot. `from`: the checkpoint that it is read from; null to write.
   void exchange(archive& a, const checkpoint* from);
@@ -57,7 +56,9 @@ class monitor_actor : public monitor_handle::base {
   std::shared_ptr<message_batches> batches_;
   std::function<void(host_message)> to_hosts_;
   held_reports held_;
-  std::shared_ptr<evaluation_batch> final_figures_;
+  std::shared_ptr<evaluation_batch> start_figures_;
+  std::vector<member_report> before_start_figures_;
+  std::optional<std::vector<std::shared_ptr<evaluation_batch>>> final_figures_;
   std::optional<messages::time_point> evaluations_due_;
   bool is_interrupted_ = false;
   bool has_asked_for_final_figures_ = false;

@@ -63,6 +63,11 @@ class progress {
   [[nodiscard]] messages::tensor model_to_evaluate() const;
   void evaluate_agreed_model(messages::time_point now);
 
+  /// Whether the first report will have the starting model evaluated.
+  [[nodiscard]] bool is_about_to_evaluate_start() const;
+  /// Makes those of the result's round the personal models that are saved.
+  void choose_personal_models() const;
+
   [[nodiscard]] bool over() const;
   /// How the run has ended, and with which model; `result` describes it further.
   [[nodiscard]] run_result outcome() const;

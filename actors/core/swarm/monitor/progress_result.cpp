@@ -66,6 +66,15 @@ evaluated_round progress::evaluate_model(const messages::tensor& model, std::uin
   return figures;
 }
 
+bool progress::is_about_to_evaluate_start() const {
+  return !begun_ && !stopped() && first_open_ <= 1 && reported_before_ == 0 &&
+         plan_->options.rounds.patience > 0 && plan_->starts_trained && !plan_->initial.empty();
+}
+
+void progress::choose_personal_models() const {
+  if (plan_->personal_models) plan_->personal_models->choose(best_.personal_models);
+}
+
 void progress::begin(time_point now) {
   const auto patience = plan_->options.rounds.patience;
   round_report report;
@@ -332,7 +341,7 @@ run_result progress::result(time_point now) const {
     r.warn(run_cause::weak_defence,
            "some rounds had too few updates to withstand aggregation.byzantine_ratio of the swarm");
   }
-  if (plan_->personal_models) plan_->personal_models->choose(best_.personal_models);
+  choose_personal_models();
   describe_model(r);
   if (r.model.empty()) return r;
   messages::content_hash hash;

@@ -5,7 +5,6 @@
 #include <stdexcept>
 #include <utility>
 
-#include <caf/actor_system.hpp>
 #include <caf/send.hpp>
 
 #include "actors/network/peer/memory_link_actor.hpp"
@@ -27,8 +26,8 @@ session_id next_local_session() {
 /// A worker with its peer and its link. Callbacks hold it weakly, so it ends with its owner.
 class local_workers::linked_worker : public std::enable_shared_from_this<linked_worker> {
  public:
-  linked_worker(caf::actor_system& system, peer_link_handle server)
-      : system_(&system), server_(std::move(server)) {}
+  linked_worker(actor_owner& owner, peer_link_handle server)
+      : owner_(&owner), server_(std::move(server)) {}
   linked_worker(const linked_worker&) = delete;
   linked_worker& operator=(const linked_worker&) = delete;
   ~linked_worker() {
@@ -44,8 +43,8 @@ class local_workers::linked_worker : public std::enable_shared_from_this<linked_
       if (!end.error.empty()) warn("worker " + name + " has stopped: " + end.error);
       ended->set_value();
     };
-    peer_ = spawn_peer(*system_, worker_peer_options(setup.options.identity, fresh_entropy()));
-    worker_ = spawn_worker(*system_, peer_, std::move(setup));
+    peer_ = spawn_peer(*owner_, worker_peer_options(setup.options.identity, fresh_entropy()));
+    worker_ = spawn_worker(*owner_, peer_, std::move(setup));
     link();
   }
 
@@ -64,11 +63,11 @@ class local_workers::linked_worker : public std::enable_shared_from_this<linked_
       if (self && !self->stopping_ && !is_permanent(cause.reason)) self->link();
     };
     const auto session = next_local_session();
-    spawn_memory_link(*system_, {server_, session, {.role = "worker"}},
+    spawn_memory_link(*owner_, {server_, session, {.role = "worker"}},
                       {peer_, session, {.role = "server"}}, {.on_closed = relink});
   }
 
-  caf::actor_system* system_;
+  actor_owner* owner_;
   peer_link_handle server_;
   peer_handle peer_;
   worker_handle worker_;
@@ -77,12 +76,13 @@ class local_workers::linked_worker : public std::enable_shared_from_this<linked_
 };
 
 local_workers::local_workers(caf::actor_system& system, const peer_link_handle& server,
-                             std::size_t count, const worker_process_options& options) {
+                             std::size_t count, const worker_process_options& options)
+    : owner_(system, {"a worker of the server", escalation::end_process}) {
   if (count > 0) remove_abandoned_task_folders();
   for (std::size_t number = 1; number <= count; ++number) {
     auto setup = machine_worker_setup(options, identity_from(fresh_entropy()));
     setup.options.name += '-' + std::to_string(number);
-    workers_.push_back(std::make_shared<linked_worker>(system, server));
+    workers_.push_back(std::make_shared<linked_worker>(*owner_, server));
     workers_.back()->start(std::move(setup));
   }
 }

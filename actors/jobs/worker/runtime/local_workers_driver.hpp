@@ -4,6 +4,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/core/spawn/owner_driver.hpp"
 #include "actors/jobs/worker/runtime/worker_process_driver.hpp"
 
 namespace starling::actors {
@@ -24,6 +25,7 @@ class local_workers {
 
  private:
   class linked_worker;
+  scoped_owner owner_;
   std::vector<std::shared_ptr<linked_worker>> workers_;
 };
 

@@ -5,10 +5,9 @@
 #include <stdexcept>
 #include <utility>
 
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/send.hpp>
 
+#include "actors/core/spawn/runtime_driver.hpp"
 #include "actors/jobs/worker/runtime/connection_log.hpp"
 #include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 #include "actors/system/task_folder_driver.hpp"
@@ -19,14 +18,6 @@ namespace {
 
 /// A signal handler can only set a flag, so the flag is polled.
 constexpr std::chrono::milliseconds worker_stop_poll_interval{100};
-
-/// The peer and the worker share one thread, so that their messages wake no other.
-struct worker_system_config : caf::actor_system_config {
-  worker_system_config() {
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", std::size_t{1});
-  }
-};
 
 /// Collects what the dialer and the worker report on their threads.
 class worker_watch {
@@ -76,16 +67,6 @@ class worker_watch {
   std::optional<std::string> error_;
 };
 
-/// Kills the worker on every way out, because the actor system waits for its actors.
-struct running_worker {
-  explicit running_worker(worker_handle spawned) : handle(std::move(spawned)) {}
-  running_worker(const running_worker&) = delete;
-  running_worker& operator=(const running_worker&) = delete;
-  ~running_worker() { caf::anon_send_exit(handle, caf::exit_reason::user_shutdown); }
-
-  worker_handle handle;
-};
-
 peer_options remote_peer_options(const remote_worker_options& options) {
   auto peer = worker_peer_options(
       options.identity ? options.identity : identity_from(fresh_entropy()), fresh_entropy());
@@ -121,15 +102,16 @@ void run_remote_worker(const remote_worker_options& options, const std::atomic<b
   setup.on_registered = [&watch](session_id session) { watch.on_registered(session); };
   setup.on_end = [&watch](const worker_ended& ended) { watch.on_end(ended); };
 
-  worker_system_config config;
-  caf::actor_system system(config);
-  peer_runtime runtime(system, {peer});
-  const running_worker worker(spawn_worker(system, runtime.peer(), std::move(setup)));
+  // The peer and the worker share one thread, so that their messages wake no other.
+  const actor_runtime actors({}, {"the worker"});
+  peer_runtime runtime(actors.owner(), {peer});
+  const auto worker = spawn_worker(actors.owner(), runtime.peer(), std::move(setup));
   runtime.connect(remote_connect_options(options, watch));
 
   std::optional<std::string> error;
   while (!error) {
-    if (stop) caf::anon_send(worker.handle, stop_worker{});
+    actors.owner().throw_if_failed();
+    if (stop) caf::anon_send(worker, stop_worker{});
     error = watch.wait_for_end(worker_stop_poll_interval);
   }
   if (!error->empty()) throw std::runtime_error(*error);

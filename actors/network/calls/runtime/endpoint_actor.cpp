@@ -3,14 +3,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/spawn/owner_driver.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
 
 namespace starling::actors {
 
-endpoint_actor::endpoint_actor(caf::actor_config& config, endpoint_setup setup,
-                               std::shared_ptr<const wiring> wires, news_callback on_news,
-                               std::shared_ptr<std::promise<farewell>> over)
+endpoint_actor::endpoint_actor(caf::actor_config& config, const actor_owner* owner,
+                               endpoint_setup setup, std::shared_ptr<const wiring> wires,
+                               news_callback on_news, std::shared_ptr<std::promise<farewell>> over)
     : endpoint_handle::base(config),
+      owner_(owner),
       setup_(std::move(setup)),
       wires_(std::move(wires)),
       on_news_(std::move(on_news)),
@@ -41,6 +43,11 @@ endpoint_actor::behavior_type endpoint_actor::make_behavior() {
 void endpoint_actor::on_exit() {
   call_effects last;
   last.ended = {"the connection with the nodes has ended unexpectedly"};
+  try {
+    owner_->throw_if_failed();
+  } catch (const std::exception& error) {
+    last.ended = {error.what()};
+  }
   setup_.on_effects(last);
   setup_ = {};
   wires_.reset();

@@ -27,7 +27,7 @@ struct endpoint_setup {
 class endpoint_actor : public endpoint_handle::base {
  public:
   /// `wires`: null where there is one process. `over`: set when `swarm_done` arrives.
-  endpoint_actor(caf::actor_config& config, endpoint_setup setup,
+  endpoint_actor(caf::actor_config& config, const actor_owner* owner, endpoint_setup setup,
                  std::shared_ptr<const wiring> wires, news_callback on_news,
                  std::shared_ptr<std::promise<farewell>> over);
 
@@ -41,6 +41,7 @@ class endpoint_actor : public endpoint_handle::base {
   void arm();
   [[nodiscard]] courier_handle courier(std::size_t host) const;
 
+  const actor_owner* owner_;
   endpoint_setup setup_;
   std::shared_ptr<const wiring> wires_;
   news_callback on_news_;

@@ -4,11 +4,9 @@
 #include <utility>
 
 #include <sodium/randombytes.h>
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
-#include <caf/logger.hpp>
 #include <caf/send.hpp>
 
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "actors/network/calls/runtime/endpoint_actor.hpp"
 #include "actors/network/host/host_driver.hpp"
 #include "actors/network/host/wire/admission.hpp"
@@ -29,16 +27,16 @@ endpoint_options endpoint_place::options() const {
 }
 
 struct endpoint_driver::running {
-  running(const endpoint_place& place, endpoint_setup setup) {
-    if (place.host) configure_host(config, place.shared->options.hosts, *place.host);
-    config.set("scheduler.policy", caf::atom("sharing"));
-    config.set("scheduler.max-threads", std::size_t{place.host ? 2U : 1U});
-    system.emplace(config);
+  running(const endpoint_place& place, endpoint_setup setup)
+      : runtime(place.host ? host_scheduler(2, place.shared->options.hosts, *place.host)
+                           : runtime_options(),
+                {"the connection with the nodes"}) {
     if (place.host) {
       spawn_with_couriers(place, std::move(setup));
     } else {
-      actor = system->spawn<endpoint_actor>(std::move(setup), nullptr, nullptr,
-                                            std::make_shared<std::promise<farewell>>());
+      actor = spawn_actor<endpoint_actor>(runtime.owner(), {actor_kind::endpoint}, &runtime.owner(),
+                                          std::move(setup), nullptr, nullptr,
+                                          std::make_shared<std::promise<farewell>>());
     }
   }
   running(const running&) = delete;
@@ -56,15 +54,15 @@ struct endpoint_driver::running {
     auto wires = std::make_shared<wiring>();
     wires->shared = place.shared;
     wires->members = std::make_shared<directory>(0);
-    hosts.emplace(*system, wires, place.host, [&](std::shared_ptr<std::promise<farewell>> over) {
-      actor = system->spawn<endpoint_actor>(std::move(setup), std::shared_ptr<const wiring>(wires),
-                                            place.host->on_news, std::move(over));
+    hosts.emplace(runtime.system(), wires, place.host, [&](actor_owner& owner, auto over) {
+      actor = spawn_actor<endpoint_actor>(owner, {actor_kind::endpoint}, &owner, std::move(setup),
+                                          std::shared_ptr<const wiring>(wires), place.host->on_news,
+                                          std::move(over));
       return caf::actor_cast<muster_handle>(actor);
     });
   }
 
-  caf::actor_system_config config;
-  std::optional<caf::actor_system> system;
+  actor_runtime runtime;
   endpoint_handle actor;
   std::optional<host_actors> hosts;
 };
@@ -75,8 +73,6 @@ endpoint_driver::endpoint_driver(const endpoint_place& place, std::shared_ptr<ca
     : running_(std::make_unique<running>(
           place, endpoint_setup{std::move(core), activity, std::move(on_effects)})) {
   if (running_->hosts) running_->hosts->open();
-  // This thread keeps a reference to the system, for which another that destroys it would wait.
-  caf::logger::set_current_actor_system(nullptr);
 }
 
 endpoint_driver::~endpoint_driver() = default;

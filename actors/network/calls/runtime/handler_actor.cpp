@@ -2,17 +2,16 @@
 
 #include <algorithm>
 #include <exception>
-#include <optional>
 #include <string>
 #include <utility>
 
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/allowed_unsafe_message_type.hpp>
-#include <caf/logger.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
+
+#include "actors/core/spawn/runtime_driver.hpp"
+#include "actors/core/spawn/spawn_actor.hpp"
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::call_message)
 
@@ -47,6 +46,14 @@ class handler_actor : public handler_handle::base {
         [this](const call_message& request) { with_->on_reply(answer(with_->handler, request)); }};
   }
 
+  /// The call fails, as all later ones will.
+  void on_exception(const std::exception_ptr& problem) {
+    const auto& content = current_mailbox_element()->content();
+    if (!content.match_elements<call_message>()) return;
+    const auto& request = content.get_as<call_message>(0);
+    with_->on_reply(failure_of(request.id, request.node, failure_text(problem)));
+  }
+
  private:
   const handler_actors::options* with_;  // outlives the actor system
 };
@@ -54,33 +61,34 @@ class handler_actor : public handler_handle::base {
 }  // namespace
 
 struct handler_actors::running {
+  explicit running(options given)
+      : with(std::move(given)),
+        runtime({std::max<std::size_t>(1, std::min(with.threads, with.nodes)), 1},
+                {"the handlers"}) {}
+
   options with;
-  caf::actor_system_config config;
-  std::optional<caf::actor_system> system;
+  actor_runtime runtime;
   std::vector<handler_handle> nodes;
 };
 
-handler_actors::handler_actors(options with) : running_(std::make_unique<running>()) {
-  auto& [kept, config, system, nodes] = *running_;
-  kept = std::move(with);
-  config.set("scheduler.policy", caf::atom("sharing"));
-  config.set("scheduler.max-threads", std::max<std::size_t>(1, std::min(kept.threads, kept.nodes)));
-  config.set("scheduler.max-throughput", std::size_t{1});
-  system.emplace(config);
+handler_actors::handler_actors(options with)
+    : running_(std::make_unique<running>(std::move(with))) {
+  auto& [kept, runtime, nodes] = *running_;
   for (std::size_t i = 0; i < kept.nodes; ++i) {
-    nodes.push_back(system->spawn<handler_actor, caf::lazy_init>(&kept));
+    nodes.push_back(spawn_actor<handler_actor>(
+        runtime.owner(),
+        {actor_kind::handler, on_failure::escalate, actor_start::with_first_message}, &kept));
   }
-  // This thread keeps a reference to the system, for which another that destroys it would wait.
-  caf::logger::set_current_actor_system(nullptr);
 }
 
-handler_actors::~handler_actors() {
-  for (const auto& node : running_->nodes) {
-    caf::anon_send_exit(node, caf::exit_reason::user_shutdown);
-  }
-}
+handler_actors::~handler_actors() = default;
 
 void handler_actors::post(call_message request) const {
+  try {
+    running_->runtime.owner().throw_if_failed();
+  } catch (const std::exception& error) {
+    return running_->with.on_reply(failure_of(request.id, request.node, error.what()));
+  }
   const auto& node = running_->nodes[request.node - running_->with.first_node];
   caf::anon_send(node, std::move(request));
 }

@@ -3,12 +3,11 @@
 #include <atomic>
 #include <list>
 
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
-#include <caf/logger.hpp>
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
+#include "actors/core/spawn/owned_actor.hpp"
+#include "actors/core/spawn/runtime_driver.hpp"
 #include "actors/network/peer/host/host_events_actor.hpp"
 #include "actors/network/peer/host/host_inbox_driver.hpp"
 #include "actors/network/peer/host/peer_listener_driver.hpp"
@@ -23,19 +22,6 @@ namespace {
 constexpr std::size_t unconfirmed_bytes_max = std::size_t{2} << 20U;
 constexpr std::size_t command_overhead = 256;
 constexpr auto flush_timeout = std::chrono::seconds(5);
-
-struct peer_system_config : caf::actor_system_config {
-  peer_system_config() {
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", std::size_t{1});
-  }
-};
-
-/// A thread that has spawned an actor keeps a reference to the system, for which another thread
-/// that destroys the system would wait.
-void forget_actor_system() {
-  caf::logger::set_current_actor_system(nullptr);
-}
 
 peer_options peer_options_of(const peer_host_options& host,
                              std::shared_ptr<const messages::identity> key) {
@@ -94,17 +80,20 @@ struct basic_peer_host::state {
       : options(std::move(host)),
         peer(peer_options_of(options, std::move(key))),
         inbox(options),
-        system(config),
-        runtime(system, {peer,
-                         options.ban_file,
-                         [this](const std::string& text) { inbox.record(peer_warning{text}); },
-                         {std::size_t{32} << 20U}}) {
+        actors({}, {.name = "the peer host",
+                    .escalates = escalation::end_process,
+                    .on_failure = [this](actor_owner& /*owner*/) { inbox.close(); }}),
+        runtime(actors.owner(),
+                {peer,
+                 options.ban_file,
+                 [this](const std::string& text) { inbox.record(peer_warning{text}); },
+                 {std::size_t{32} << 20U}}) {
     const auto record = [this](peer_event event) { inbox.record(std::move(event)); };
-    caf::anon_send(runtime.peer(), set_application{spawn_event_receiver(system, record)});
-    forget_actor_system();
+    caf::anon_send(runtime.peer(), set_application{spawn_event_receiver(actors.owner(), record)});
   }
 
   void require_open() const {
+    actors.owner().throw_if_failed();
     if (closed) throw std::runtime_error("the host is closed");
   }
 
@@ -115,7 +104,7 @@ struct basic_peer_host::state {
 
   /// Returns when the peer has handled all earlier commands.
   void synchronize() {
-    caf::scoped_actor(system)
+    caf::scoped_actor(actors.system())
         ->request(runtime.peer(), caf::infinite, read_peer_statistics{})
         .receive([](const peer_statistics&) {}, [](const caf::error&) {});
     forget_actor_system();
@@ -136,8 +125,7 @@ struct basic_peer_host::state {
   const peer_host_options options;
   const peer_options peer;
   peer_inbox inbox;
-  peer_system_config config;
-  caf::actor_system system;
+  actor_runtime actors;
   peer_runtime runtime;
   std::mutex listeners_mutex;  ///< `close` holds it throughout.
   std::list<peer_listener> listeners;
@@ -209,6 +197,7 @@ void basic_peer_host::ban(const messages::peer_id& peer, const std::string& reas
   if (peer == id()) throw std::invalid_argument("a host cannot ban itself");
   state_->command(ban_peer{peer, reason});
   state_->synchronize();
+  state_->actors.owner().throw_if_failed();
   state_->inbox.await_departure(peer, flush_timeout);
 }
 
@@ -280,7 +269,9 @@ messages::shared_bytes basic_peer_host::get(const messages::content_id& id, time
 }
 
 std::optional<peer_event> basic_peer_host::next_event(timeout limit) {
-  return state_->inbox.next_event(limit);
+  auto event = state_->inbox.next_event(limit);
+  if (!event) state_->actors.owner().throw_if_failed();
+  return event;
 }
 
 void basic_peer_host::close() {

@@ -115,11 +115,10 @@ class channel_links::link final : public frame_sink, public std::enable_shared_f
   bool overrun_ = false;
 };
 
-channel_links::channel_links(caf::actor_system& system, peer_handle peer,
-                             messages::byte_count backlog_max)
+channel_links::channel_links(actor_owner& owner, peer_handle peer, messages::byte_count backlog_max)
     : backlog_max_(backlog_max),
       peer_(std::move(peer)),
-      probe_(spawn_mailbox_probe(system, peer_)) {}
+      probe_(spawn_mailbox_probe(owner, peer_)) {}
 
 transports::channel_events channel_links::attach(std::unique_ptr<transports::channel> channel,
                                                  link_terms terms, link_observer observer) {

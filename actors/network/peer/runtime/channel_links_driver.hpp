@@ -22,7 +22,7 @@ struct link_observer {
 /// Limits: a channel is paused while 4 MiB of its frames wait in the peer's mailbox.
 class channel_links : public std::enable_shared_from_this<channel_links> {
  public:
-  channel_links(caf::actor_system& system, peer_handle peer, messages::byte_count backlog_max);
+  channel_links(actor_owner& owner, peer_handle peer, messages::byte_count backlog_max);
 
   transports::channel_events attach(std::unique_ptr<transports::channel> channel, link_terms terms,
                                     link_observer observer = {});

@@ -13,7 +13,7 @@ using mailbox_probe_handle = caf::typed_actor<caf::reacts_to<probe_mailbox>>;
 
 /// Lets threads that are not actors bound what they put into a peer's mailbox. The actor ends with
 /// its last handle.
-mailbox_probe_handle spawn_mailbox_probe(caf::actor_system& system, peer_handle peer);
+mailbox_probe_handle spawn_mailbox_probe(actor_owner& owner, peer_handle peer);
 
 }  // namespace starling::actors
 

@@ -47,7 +47,7 @@ struct peer_runtime::state {
   bool stopped = false;
 };
 
-peer_runtime::peer_runtime(caf::actor_system& system, peer_runtime_options options)
+peer_runtime::peer_runtime(actor_owner& owner, peer_runtime_options options)
     : state_(std::make_unique<state>()) {
   state_->bans = std::make_shared<ban_list>(options.ban_file);
   if (const auto problem = state_->bans->read(); !problem.empty())
@@ -56,8 +56,8 @@ peer_runtime::peer_runtime(caf::actor_system& system, peer_runtime_options optio
     bans->add(ban.peer, ban.reason);
   };
   options.peer.entropy = fresh_entropy();
-  state_->peer = spawn_peer(system, std::move(options.peer), {.on_ban = store});
-  state_->links = std::make_shared<channel_links>(system, state_->peer, options.backlog_max);
+  state_->peer = spawn_peer(owner, std::move(options.peer), {.on_ban = store});
+  state_->links = std::make_shared<channel_links>(owner, state_->peer, options.backlog_max);
   const auto replace = [peer = state_->peer, on_bans = options.on_bans](const banned_peers& all) {
     caf::anon_send(peer, to_peer{replace_bans{all}});
     if (on_bans) on_bans(all);

@@ -31,7 +31,7 @@ peer_entropy fresh_entropy();
 class peer_runtime {
  public:
   /// Throws: std::invalid_argument for the options; std::runtime_error for the ban file.
-  peer_runtime(caf::actor_system& system, peer_runtime_options options);
+  peer_runtime(actor_owner& owner, peer_runtime_options options);
   ~peer_runtime();
   peer_runtime(const peer_runtime&) = delete;
   peer_runtime& operator=(const peer_runtime&) = delete;

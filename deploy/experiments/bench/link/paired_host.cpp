@@ -7,6 +7,7 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/core/spawn/spawn_actor.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/network/host/bulk/protocol_version.hpp"
 
@@ -81,14 +82,6 @@ std::shared_ptr<const actors::host_settings> settings_of(const paired_host_optio
   return own;
 }
 
-std::unique_ptr<caf::actor_system_config> config_of(const paired_host_options& pair) {
-  auto config = std::make_unique<caf::actor_system_config>();
-  actors::configure_host(*config, pair.hosts, pair.settings);
-  config->set("scheduler.policy", caf::atom("sharing"));
-  config->set("scheduler.max-threads", pair.threads);
-  return config;
-}
-
 node_id member_of(std::size_t host) {
   return node_id{static_cast<std::uint32_t>(host)};
 }
@@ -127,32 +120,23 @@ class starting_supervisor : public actors::supervisor_handle::base {
 
 paired_host::paired_host(const paired_host_options& o, listener hear, std::function<void()> begun)
     : here_(o.here),
-      config_(config_of(o)),
-      system_(*config_),
+      runtime_(actors::host_scheduler(o.threads, o.hosts, o.settings), {"the host"}),
       wires_(wires_of(o)),
       settings_(settings_of(o, *wires_->shared)),
-      member_(system_.spawn<listening_member>(
+      member_(actors::spawn_actor<listening_member>(
+          runtime_.owner(), {actors::actor_kind::node},
           [this, hear = std::move(hear)](messages::letter& what) { hear(what, *this); })),
-      supervisor_(system_.spawn<starting_supervisor>(std::move(begun))) {
+      supervisor_(actors::spawn_actor<starting_supervisor>(
+          runtime_.owner(), {actors::actor_kind::supervisor}, std::move(begun))) {
   wires_->members->replace(member_of(here_), member_);
-  actors_.emplace(system_, wires_, supervisor_, settings_);
-  try {
-    actors_->open();
-  } catch (...) {
-    end();  // the system would wait for its actors for ever
-    throw;
-  }
+  actors_.emplace(runtime_.system(), wires_, supervisor_, settings_);
+  actors_->open();
 }
 
 paired_host::~paired_host() {
-  end();
-}
-
-void paired_host::end() {
   actors_->finish(true);
+  runtime_.end_actors();
   static_cast<void>(wires_->members->release());
-  caf::anon_send_exit(member_, caf::exit_reason::user_shutdown);
-  caf::anon_send_exit(supervisor_, caf::exit_reason::user_shutdown);
 }
 
 void paired_host::say(messages::content what) const {

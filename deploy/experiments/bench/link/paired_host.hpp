@@ -43,11 +43,8 @@ class paired_host {
   [[nodiscard]] const actors::host_counters& counters() const;
 
  private:
-  void end();
-
   std::size_t here_;
-  std::unique_ptr<caf::actor_system_config> config_;
-  caf::actor_system system_;  // all that follows holds actors, which may not outlive it
+  actors::actor_runtime runtime_;  // all that follows holds actors, which may not outlive it
   std::shared_ptr<actors::wiring> wires_;
   std::shared_ptr<const actors::host_settings> settings_;
   actors::member_handle member_;

@@ -3,6 +3,7 @@
 #include "actors/federation/hub/run_store_driver.hpp"
 #include "actors/metrics/metric_text_driver.hpp"
 #include "deploy/report/tiles.hpp"
+#include "deploy/server/federation/client/confirmation_driver.hpp"
 #include "deploy/server/federation/client/researcher_driver.hpp"
 
 namespace starling::deploy::federation {
@@ -20,6 +21,9 @@ hub_services services_of(const member& self, const log_function& log,
     auto changed = text == known ? std::nullopt : std::optional(self.stored_roster());
     known = std::move(text);
     return changed;
+  };
+  services.begin_reading = [folder = self.folder] {
+    return [requests = confirmation_requests(folder)] { confirm(requests); };
   };
   services.store_spending = [folder = self.folder](const std::vector<json>& claims) {
     write_file(folder / "spending.json", as_text({{"claims", claims}}));

@@ -22,11 +22,8 @@ class hub {
   /// Throws http_error while it cannot store a change.
   void check_ready();
   [[nodiscard]] bool is_idle();
-  /// Call it several times a second. Throws once the actor has failed.
-  void tick() {
-    service_.throw_if_failed();
-    acceptor_.expire();
-  }
+  /// Call it several times a second.
+  void tick() { acceptor_.expire(); }
   /// Must precede the destruction of the HTTP server.
   void stop();
 

@@ -5,12 +5,14 @@
 #include <malloc.h>
 
 #include "actors/jobs/worker/runtime/remote_worker_driver.hpp"
+#include "deploy/server/federation/client/confirmation_driver.hpp"
 #include "deploy/server/federation/site/retention_driver.hpp"
 #include "deploy/server/federation/site/sandbox_driver.hpp"
 #include "deploy/server/federation/site/site_data_driver.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
 #include "messages/codec/decode.hpp"
 #include "messages/text/printable.hpp"
+#include "messages/threads/thread_driver.hpp"
 #include "messages/types/attributed_error.hpp"
 #include "transports/channel/now_driver.hpp"
 
@@ -76,7 +78,6 @@ void site::connect() {
 
 void site::serve(const std::function<bool()>& stop) {
   for (; !stop(); std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
-    service_->throw_if_failed();
     if (transports::now() > redial_at_.load()) connect();
     acceptor_.expire();
     if (worker_is_due_.exchange(false)) run_worker();
@@ -101,25 +102,26 @@ void site::run_worker() {
   if (!wanted) return;
   const auto log = [this](const std::string& line) { log_("", 0, line); };
   worker_ends_ = false;
-  worker_ = std::jthread([this, text, memory_mb = policy.memory_mb, log] {
-    try {
-      const auto bytes = from_base64(text);
-      const auto invitation =
-          messages::decode<messages::peer_invitation>(std::as_bytes(std::span(bytes)));
-      require(static_cast<bool>(invitation), "the invitation for jobs is invalid");
-      actors::run_remote_worker(
-          {.process = {.name = self_.name, .memory_mb = memory_mb, .log = log},
-           .urls = {self_.url},
-           .authority = self_.ca_file(),
-           .identity = self_.key,
-           .signer = messages::octets_from_hex<messages::peer_id>(self_.hub),
-           .invitation = *invitation},
-          worker_ends_);
-    } catch (const std::exception& error) {
-      log(std::string("starling: jobs: ") + error.what());
-    }
+  const auto on_failure = [this, log](const std::exception_ptr& problem) {
     worker_ends_ = true;
-  });
+    log(std::string("starling: jobs: ") + messages::text_of(problem));
+    return messages::after_failure::end;
+  };
+  const auto work = [this, text, memory_mb = policy.memory_mb, log] {
+    const auto bytes = from_base64(text);
+    const auto invitation =
+        messages::decode<messages::peer_invitation>(std::as_bytes(std::span(bytes)));
+    require(static_cast<bool>(invitation), "the invitation for jobs is invalid");
+    actors::run_remote_worker({.process = {.name = self_.name, .memory_mb = memory_mb, .log = log},
+                               .urls = {self_.url},
+                               .authority = self_.ca_file(),
+                               .identity = self_.key,
+                               .signer = messages::octets_from_hex<messages::peer_id>(self_.hub),
+                               .invitation = *invitation},
+                              worker_ends_);
+    worker_ends_ = true;
+  };
+  worker_ = messages::start_thread(on_failure, work);
 }
 
 bool site::write_record() try {
@@ -139,6 +141,7 @@ run_files site::files_of(const std::string& run) {
 }
 
 std::optional<folder_state> site::changed_folder(const roster& members, bool at_once) {
+  unconfirmed_ = confirmation_requests(self_.folder);
   write_record();
   auto state = watch_.changed(members, at_once, record_.deleted_by_others(), record_problem_);
   auto known = watch_.view(members);
@@ -146,6 +149,10 @@ std::optional<folder_state> site::changed_folder(const roster& members, bool at_
   cipher_ = watch_.cipher();
   if (std::exchange(known_, known) != known) worker_is_due_ = true;
   return state;
+}
+
+void site::confirm_folder() {
+  if (watch_.knows_decisions()) confirm(unconfirmed_);
 }
 
 std::shared_ptr<site::hosted_run> site::hosted(const std::string& run) {

@@ -36,6 +36,7 @@ class site final : site_environment {
   std::optional<folder_state> changed_folder(const roster& members, bool at_once) override;
   std::optional<site_event> carry_out(const site_effect& effect, const roster& members) override;
   void show(json view) override;
+  void confirm_folder() override;
   site_event perform(const site_effect& task,
                      const std::function<void(site_event)>& on_progress) override;
 
@@ -52,9 +53,10 @@ class site final : site_environment {
   const member self_;
   const log_function log_;
   site_record record_;
-  folder_watch watch_;  ///< This and the next two are for the actor's thread.
+  folder_watch watch_;  ///< This and the next three are for the actor's thread.
   std::vector<json> unrecorded_;
   std::string record_problem_;
+  std::vector<fs::path> unconfirmed_;
 
   std::mutex mutex_;  ///< For the next seven.
   json view_;

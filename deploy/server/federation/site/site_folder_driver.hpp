@@ -27,6 +27,8 @@ class folder_watch {
   [[nodiscard]] const run_key& cipher() const { return cipher_; }
   /// For reviews and hosts. It stores the keys that it has newly accepted.
   std::shared_ptr<const site_view> view(const roster& members);
+  /// False while the approvals and denials cannot be read.
+  [[nodiscard]] bool knows_decisions() const { return decisions_problem_.empty(); }
 
  private:
   void read_policy();

@@ -1,6 +1,7 @@
 #include "deploy/server/federation/site/site_page_driver.hpp"
 
 #include "deploy/report/page/markup.hpp"
+#include "deploy/server/federation/client/confirmation_driver.hpp"
 #include "deploy/server/federation/pages/record_views.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
 
@@ -119,7 +120,10 @@ std::vector<http_route> steward_routes(const member& self, site& served) {
     const bool approves = rest.ends_with("/approve");
     require(approves || rest.ends_with("/deny"), "accepted: ID/approve, ID/deny");
     decide(self, rest.substr(0, rest.rfind('/')), approves, act);
-    return json{{"message", approves ? "approved" : "denied"}};
+    const auto doubt = unless_confirmed(self);
+    return json{
+        {"message", (approves ? "approved" : "denied") + (doubt.empty() ? "" : ". " + doubt)},
+        {"confirmed", doubt.empty()}};
   };
   return {route("POST", "/api/v1/site/runs/*", decision),
           route("GET", "/api/v1/site", [&served](const auto&...) { return served.view(); }),

@@ -10,7 +10,7 @@ namespace {
 using number_queue = starling::actors::batch_queue<int>;
 
 TEST_CASE("only the first item of a batch asks to wake the consumer") {
-  number_queue queue;
+  number_queue queue(starling::actors::actor_kind::link);
   CHECK(queue.take().empty());
   CHECK(queue.push(1));
   CHECK_FALSE(queue.push(2));
@@ -21,7 +21,7 @@ TEST_CASE("only the first item of a batch asks to wake the consumer") {
 TEST_CASE("a batch keeps its order across blocks of bounded size") {
   std::vector<int> pushed(3 * number_queue::block_items_max + 1);
   std::iota(pushed.begin(), pushed.end(), 0);
-  number_queue queue;
+  number_queue queue(starling::actors::actor_kind::link);
   for (const int number : pushed) CHECK(queue.push(int{number}) == (number == 0));
   std::vector<int> taken;
   for (const auto& block : queue.take()) {

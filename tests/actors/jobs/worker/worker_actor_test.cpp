@@ -9,6 +9,7 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/core/spawn/owner_driver.hpp"
 #include "actors/network/peer/memory_link_actor.hpp"
 #include "tests/actors/jobs/worker/assignments.hpp"
 
@@ -40,6 +41,7 @@ struct worker_on_virtual_time {
 
   virtual_time_config config;
   caf::actor_system system{config};
+  scoped_owner owner{system, {}};
   caf::scheduler::test_coordinator& scheduler =
       dynamic_cast<caf::scheduler::test_coordinator&>(system.scheduler());
   peer_handle server = new_peer(1);
@@ -61,8 +63,8 @@ struct worker_on_virtual_time {
       return reverse_input;
     };
     setup.on_end = [this](const worker_ended& end) { ended = end; };
-    worker = spawn_worker(system, own_peer, setup);
-    spawn_memory_link(system, {server, {1}, {.role = "worker"}},
+    worker = spawn_worker(*owner, own_peer, setup);
+    spawn_memory_link(*owner, {server, {1}, {.role = "worker"}},
                       {own_peer, {1}, {.role = "server"}});
     scheduler.run();
   }
@@ -78,7 +80,7 @@ struct worker_on_virtual_time {
 
   peer_handle new_peer(std::uint64_t seed) {
     return spawn_peer(
-        system,
+        *owner,
         worker_peer_options(identity_from(entropy_from_seed(seed)), entropy_from_seed(seed + 10)),
         simulated_environment());
   }

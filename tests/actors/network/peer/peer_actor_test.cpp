@@ -11,6 +11,8 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/core/spawn/owner_driver.hpp"
+#include "actors/network/peer/host/host_events_actor.hpp"
 #include "actors/network/peer/memory_link_actor.hpp"
 #include "tests/actors/network/peer/peer_network.hpp"
 
@@ -23,16 +25,10 @@ namespace {
 
 using event_callback = std::function<void(const peer_event&)>;
 
-peer_handle spawn_observed_peer(caf::actor_system& system, peer_options options,
+peer_handle spawn_observed_peer(actor_owner& owner, peer_options options,
                                 peer_environment environment, const event_callback& on_event) {
-  auto peer = spawn_peer(system, std::move(options), std::move(environment));
-  // CAF dereferences a null pointer if a function is spawned without arguments.
-  const auto application = system.spawn(
-      [on_event](int) -> peer_application_handle::behavior_type {
-        return {[on_event](const from_peer& report) { on_event(report.event); }};
-      },
-      0);
-  caf::anon_send(peer, set_application{application});
+  auto peer = spawn_peer(owner, std::move(options), std::move(environment));
+  caf::anon_send(peer, set_application{spawn_event_receiver(owner, on_event)});
   return peer;
 }
 
@@ -66,7 +62,7 @@ class peer_scenario {
     auto environment = simulated_environment();
     environment.on_ban = [this, name](const peer_banned&) { note(name + " stores a ban"); };
     peers_.push_back(spawn_observed_peer(
-        system, std::move(options), environment,
+        *owner, std::move(options), environment,
         [this, name](const peer_event& event) { note(name + ": " + describe(event)); }));
     return peers_.back();
   }
@@ -95,6 +91,7 @@ class peer_scenario {
     virtual_config() { set("scheduler.policy", caf::atom("testing")); }
   } config;
   caf::actor_system system{config};
+  scoped_owner owner{system, {}};
 
  private:
   std::vector<peer_handle> peers_;
@@ -113,7 +110,7 @@ TEST_CASE("scenario: a guest joins, fetches across a cut, hears a topic, and is 
   const auto guest = scenario.add("guest", guest_options);
   const auto dial = [&](std::uint64_t number) {
     return spawn_memory_link(
-        scenario.system, {host, {number}}, {guest, {number}},
+        *scenario.owner, {host, {number}}, {guest, {number}},
         {.emulate = {.latency = 50ms, .bandwidth_bits_per_second = 1'000'000}});
   };
   const auto item = random_item(1'000'000);
@@ -161,12 +158,12 @@ TEST_CASE("scenario: a partition ends a session by silence, and a peer that stop
     scenario.note("link closed: " + std::string(to_string(cause.reason)));
   };
   spawn_memory_link(
-      scenario.system, {a, {1}, member}, {b, {1}, member},
+      *scenario.owner, {a, {1}, member}, {b, {1}, member},
       {.emulate = {.partitions = {{12s, 1h, {{{0}}, {{1}}}}}}, .on_closed = on_closed});
   scenario.run(1min);
-  spawn_memory_link(scenario.system, {a, {2}, member}, {b, {2}, member}, {.on_closed = on_closed});
+  spawn_memory_link(*scenario.owner, {a, {2}, member}, {b, {2}, member}, {.on_closed = on_closed});
   scenario.run(1min);
-  spawn_memory_link(scenario.system, {a, {2}, member}, {b, {3}, member}, {.on_closed = on_closed});
+  spawn_memory_link(*scenario.owner, {a, {2}, member}, {b, {3}, member}, {.on_closed = on_closed});
   scenario.run(1s);
   peer_scenario::stop(a);
   scenario.run(1s);
@@ -191,15 +188,16 @@ TEST_CASE("peer actors on threads move content over a lossy link, and report the
   config.set("scheduler.policy", caf::atom("sharing"));
   config.set("scheduler.max-threads", 2);
   caf::actor_system system(config);
-  CHECK_THROWS_AS(spawn_peer(system, {}), std::invalid_argument);
-  const auto source = spawn_peer(system, options_of(1));
-  const auto sink = spawn_observed_peer(system, options_of(2), {}, [&](const peer_event& event) {
+  const scoped_owner owner(system, {});
+  CHECK_THROWS_AS(spawn_peer(*owner, {}), std::invalid_argument);
+  const auto source = spawn_peer(*owner, options_of(1));
+  const auto sink = spawn_observed_peer(*owner, options_of(2), {}, [&](const peer_event& event) {
     if (const auto* one = std::get_if<content_arrived>(&event)) arrived.set_value(one->bytes);
   });
   const auto item = random_item(2'000'000);
   caf::anon_send(source, to_peer{item});
   caf::anon_send(sink, to_peer{fetch_content{item.id}});
-  spawn_memory_link(system, {source, {1}, {.role = "member"}}, {sink, {1}, {.role = "member"}},
+  spawn_memory_link(*owner, {source, {1}, {.role = "member"}}, {sink, {1}, {.role = "member"}},
                     {.emulate = {.loss = 0.05}});
   auto bytes = arrived.get_future();
   CHECK((bytes.wait_for(2min) == std::future_status::ready && bytes.get() == item.bytes));

@@ -4,6 +4,7 @@
 
 #include <future>
 
+#include "actors/core/spawn/owned_actor.hpp"
 #include "tests/conformance/channels/certificates.hpp"
 #include "tests/support/scratch_folder.hpp"
 
@@ -146,4 +147,17 @@ TEST_CASE("waiting ends at its timeout, and when the host closes") {
   auto waiting = std::async(std::launch::async, [&] { return host.next_event(); });
   host.close();
   CHECK_FALSE(waiting.get());
+}
+
+TEST_CASE("a peer that fails ends no application, and its calls throw the cause") {
+  peer_host host;
+  actors::plant_actor_fault(actors::actor_kind::peer, 2);
+  const auto use = [&host] {
+    host.subscribe("news");
+    host.subscribe("weather");
+    static_cast<void>(host.next_event());
+  };
+  const doctest::Contains cause("the peer host has failed: a planted fault");
+  CHECK_THROWS_WITH(use(), cause);
+  CHECK_THROWS_WITH(host.subscribe("sport"), cause);
 }

@@ -1,9 +1,8 @@
 #include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/send.hpp>
 
+#include "actors/core/spawn/runtime_driver.hpp"
 #include "actors/network/peer/host/host_events_actor.hpp"
 #include "tests/transports/http/channel/channel_site.hpp"
 
@@ -21,24 +20,18 @@ struct running_peer {
   arrivals<connect_report> reports;
   peer_runtime runtime;
 
-  running_peer(caf::actor_system& system, std::uint64_t seed)
-      : identity(identity_from(entropy_from_seed(seed))), runtime(system, {{identity}}) {
+  running_peer(actor_owner& owner, std::uint64_t seed)
+      : identity(identity_from(entropy_from_seed(seed))), runtime(owner, {{identity}}) {
     const auto record = [this](peer_event event) { events.put(std::move(event)); };
-    caf::anon_send(runtime.peer(), set_application{spawn_event_receiver(system, record)});
+    caf::anon_send(runtime.peer(), set_application{spawn_event_receiver(owner, record)});
   }
 };
 
 /// A server that admits holders of its tokens, and a client.
 struct server_and_client {
-  struct one_thread : caf::actor_system_config {
-    one_thread() {
-      set("scheduler.policy", caf::atom("sharing"));
-      set("scheduler.max-threads", std::size_t{1});
-    }
-  } config;
-  caf::actor_system system{config};
-  running_peer server{system, 1};
-  running_peer client{system, 2};
+  actor_runtime actors{{}, {}};
+  running_peer server{actors.owner(), 1};
+  running_peer client{actors.owner(), 2};
   channel_site site;
 
   server_and_client() {
@@ -49,7 +42,7 @@ struct server_and_client {
   ~server_and_client() {
     client.runtime.stop();
     server.runtime.stop();
-    system.await_all_actors_done();  // they write to the members above
+    actors.end_actors();  // they write to the members above
   }
 
   void connect(std::vector<std::string> urls, const char* token = "labour", bool websocket = true) {

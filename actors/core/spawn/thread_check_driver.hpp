@@ -8,16 +8,23 @@
 #include <thread>
 #include <vector>
 
+#include "messages/threads/thread_driver.hpp"
+
 namespace starling::actors {
 
 /// Throws unless that many more threads can exist at once. CAF 0.17 hangs in the constructor of an
 /// actor system that can start only some of its threads.
 inline void require_threads(std::size_t count) {
+  messages::first_failure ignored;
   std::vector<std::jthread> started;
+  started.reserve(count);
   std::promise<void> release;  // its end wakes them before they are joined
   const auto released = release.get_future().share();
   try {
-    while (started.size() < count) started.emplace_back([released] { released.wait(); });
+    while (started.size() < count) {
+      started.push_back(
+          messages::start_thread(messages::record_in(ignored), [released] { released.wait(); }));
+    }
   } catch (const std::system_error&) {
     throw std::runtime_error("only " + std::to_string(started.size()) + " of " +
                              std::to_string(count) +

@@ -1,44 +1,48 @@
-#include "actors/core/plan/worker_pool_actor.hpp"
+#include "actors/core/spawn/worker_pool_actor.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
-#include <caf/send.hpp>
+
+#include "messages/threads/thread_driver.hpp"
 
 namespace starling::actors {
 
 worker_pool::worker_pool(caf::actor_system& host, std::size_t threads)
     : caf::execution_unit(&host) {
+  const auto on_failure = [this](std::exception_ptr problem) {
+    failure_.record(std::move(problem));
+    return messages::after_failure::restart;
+  };
   try {
-    while (threads_.size() < threads) threads_.emplace_back([this] { work(); });
+    threads_.reserve(threads);
+    while (threads_.size() < threads)
+      threads_.push_back(messages::start_thread(on_failure, [this] { work(); }));
   } catch (...) {
     stop();
     throw;
   }
 }
 
-bool worker_pool::adopt(caf::resumable& actor, const caf::execution_unit* unit) {
-  if (unit == this) return false;
-  const std::scoped_lock lock(mutex_);
-  if (stopped_) return false;
-  ready_.emplace_back(&actor);
-  changed_.notify_one();
-  return true;
-}
-
-void worker_pool::wake_after(messages::duration delay, caf::strong_actor_ptr actor) {
+void worker_pool::send_after(messages::duration delay, caf::strong_actor_ptr to,
+                             caf::mailbox_element_ptr message) {
   const std::scoped_lock lock(mutex_);
   if (stopped_) return;
-  const auto added = timers_.emplace(std::chrono::steady_clock::now() + delay, std::move(actor));
+  const auto added = timers_.emplace(std::chrono::steady_clock::now() + delay,
+                                     timer(std::move(to), std::move(message)));
   if (added == timers_.begin()) changed_.notify_all();
 }
 
-void worker_pool::stop() {
-  std::unique_lock lock(mutex_);
+void worker_pool::finish() {
+  decltype(timers_) dropped;  // after the lock is released
+  const std::scoped_lock lock(mutex_);
   stopped_ = true;
-  const auto dropped = std::exchange(timers_, {});
-  lock.unlock();
+  dropped.swap(timers_);
   changed_.notify_all();
-  for (auto& thread : std::exchange(threads_, {})) thread.join();
+}
+
+void worker_pool::stop() {
+  finish();
+  threads_.clear();
 }
 
 void worker_pool::exec_later(caf::resumable* job) {
@@ -46,8 +50,13 @@ void worker_pool::exec_later(caf::resumable* job) {
 }
 
 void worker_pool::direct_entry::exec_later(caf::resumable* job) {
-  // The job comes with a reference, and the pool takes one of its own.
-  pool.adopt(*job, this) ? intrusive_ptr_release(job) : pool.exec_later(job);
+  std::unique_lock lock(pool.mutex_);
+  if (pool.stopped_) {
+    lock.unlock();
+    return pool.exec_later(job);
+  }
+  pool.ready_.emplace_back(job, false);  // the job comes with a reference
+  pool.changed_.notify_one();
 }
 
 void worker_pool::work() {
@@ -57,9 +66,9 @@ void worker_pool::work() {
     const auto due =
         timers_.empty() ? std::chrono::steady_clock::time_point::max() : timers_.begin()->first;
     if (due <= std::chrono::steady_clock::now()) {
-      const auto timer = timers_.extract(timers_.begin());
+      const auto entry = timers_.extract(timers_.begin());
       lock.unlock();
-      caf::anon_send(caf::actor_cast<caf::actor>(timer.mapped()), wake_up{});
+      entry.mapped().first->enqueue(std::move(entry.mapped().second), nullptr);
     } else if (!ready_.empty()) {
       auto actor = std::move(ready_.front());
       ready_.pop_front();

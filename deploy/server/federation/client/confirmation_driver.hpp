@@ -1,0 +1,20 @@
+#pragma once
+
+#include "deploy/server/federation/client/member_driver.hpp"
+
+// A command stores a decision in the folder of a site or a hub, and then leaves a file in `confirm`
+// there. The server's actor lists those files, applies what the folder says, and removes them.
+
+namespace starling::deploy::federation {
+
+/// For the server, before it reads the folder.
+std::vector<fs::path> confirmation_requests(const fs::path& folder);
+void confirm(const std::vector<fs::path>& requests);
+
+/// For a command, after it has stored a decision. Waits up to five seconds for the server of the
+/// folder. Returns an empty text if that confirms, or else a line that says so.
+std::string unless_confirmed(const member& self);
+/// The same after `change_roster`, which has asked the hub unless this is the hub's own folder.
+std::string unless_hub_confirms(const member& self);
+
+}  // namespace starling::deploy::federation
