@@ -1,6 +1,6 @@
 # Writes `unit`, which includes the files in `sources`. Each is in a namespace of its own, so that
 # their names may be the same; the headers that they include come first, outside of those.
-# If each defines the function `entry`, that becomes STEM_entry, and is registered with
+# If each defines the function `entry`, that becomes entry_of_STEM, and is registered with
 # tests/support/entry_points.hpp.
 cmake_policy(VERSION 3.25)
 cmake_path(GET unit PARENT_PATH folder)
@@ -17,9 +17,9 @@ foreach(source IN LISTS sources)
   set(body "#include \"${path}\"\n")
   if(entry)
     cmake_path(GET source STEM stem)
-    string(CONCAT body "#define ${entry} ${stem}_entry\n${body}#undef ${entry}\n"
+    string(CONCAT body "#define ${entry} entry_of_${stem}\n${body}#undef ${entry}\n"
       "#ifndef STARLING_UNREGISTERED_ENTRIES\n"
-      "const ::support::entry_point registered_entry(\"${stem}\", ${stem}_entry);\n#endif\n")
+      "const ::support::entry_point registered_entry(\"${stem}\", entry_of_${stem});\n#endif\n")
     list(APPEND includes "#include \"tests/support/entry_points.hpp\"")
   endif()
   string(APPEND bodies "namespace ${name} {\n${body}}\n")

@@ -33,7 +33,7 @@ foreach(source IN LISTS sources)
     add_executable(${program} EXCLUDE_FROM_ALL)
     target_link_libraries(${program} PRIVATE fuzz_units)
     target_link_options(${program} PRIVATE -fsanitize=fuzzer
-      LINKER:--gc-sections,--defsym=LLVMFuzzerTestOneInput=${program}_entry)
+      LINKER:--gc-sections,--defsym=LLVMFuzzerTestOneInput=entry_of_${program})
     add_dependencies(fuzz_targets ${program})
     starling_script_test("fuzz: ${name} finds no fault" fuzz.sh $<TARGET_FILE:${program}> ${seeds}
       GROUP fuzz TIMEOUT 86400)

@@ -19,14 +19,15 @@ class crash_log {
       causes_.emplace_back(member, why);
   }
 
-  /// A run that has lost its quorum gets the causes as its detail, any other as warnings.
+  /// A run that has lost its quorum or its program gets them as its detail, any other as warnings.
   void explain(run_result& result, const plan& run) const {
     for (const auto& [member, why] : causes_) {
       const auto is_injected = [id = member](const auto& crash) { return crash.node == id; };
       if (std::ranges::any_of(run.options.faults.crashes, is_injected)) continue;
       const auto text = (member.value < run.graph->nodes() ? "node " : "aggregator ") +
                         std::to_string(member.value) + " has crashed and was restarted: " + why;
-      if (result.stopped_by == stop_reason::quorum_lost) {
+      if (result.stopped_by == stop_reason::quorum_lost ||
+          result.stopped_by == stop_reason::program_stopped) {
         result.detail += "; " + text;
       } else if (result.stopped_by != stop_reason::node_failed &&
                  result.stopped_by != stop_reason::interrupted) {

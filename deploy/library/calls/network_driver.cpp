@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <map>
 #include <mutex>
 #include <numeric>
 #include <stdexcept>
@@ -77,7 +78,8 @@ class network::state {
         first_nodes[here], described.hosts.list[here].nodes,
         options.threads > 0 ? options.threads : optimizers::usable_cores(),
         unless_stopped(std::move(handler)),
-        [this](actors::call_message reply) { on_reply(std::move(reply)); }});
+        [this](actors::call_message reply) { on_reply(std::move(reply)); },
+        [this](const std::string& why) { on_failure(why); }});
     std::shared_ptr<actors::call_endpoint> core;
     if (here == 0) {
       core = std::make_shared<actors::call_coordinator>(std::move(described));
@@ -93,7 +95,7 @@ class network::state {
     return changed_.wait_for(lock, std::min(limit, for_ever), condition);
   }
 
-  [[nodiscard]] bool idle() const { return ended && handling_ == 0; }
+  [[nodiscard]] bool idle() const { return ended && (handling_ == 0 || has_lost_requests_); }
 
   /// Needs `idle`.
   void disconnect() {
@@ -114,6 +116,7 @@ class network::state {
   std::mutex mutex;  // guards all below
   std::vector<bool> reachable;
   std::vector<network_reply> replies;
+  std::map<std::uint64_t, std::uint32_t> unanswered;  // the node, by request
   std::uint64_t last_id = 0;
   bool started = false;
   bool stopping = false;
@@ -165,13 +168,31 @@ class network::state {
     if (ended) return;
     handling_ += effects.requests.size();
     for (auto& request : effects.requests) handlers_->post(std::move(request));
-    for (auto& reply : effects.replies) replies.push_back(reply_from(std::move(reply)));
+    for (auto& reply : effects.replies) {
+      unanswered.erase(reply.id);
+      replies.push_back(reply_from(std::move(reply)));
+    }
     if (effects.reachable) reachable = *std::move(effects.reachable);
     started = started || effects.started;
-    if (effects.ended) ended = effects.ended->error;
+    if (effects.ended) end_with(effects.ended->error);
     if (!effects.replies.empty() || effects.started || ended) changed_.notify_all();
   }
 
+  void on_failure(const std::string& why) {
+    const std::lock_guard lock(mutex);
+    has_lost_requests_ = true;
+    if (!ended) end_with(why);
+    changed_.notify_all();
+  }
+
+  /// An actor that has failed leaves requests open.
+  void end_with(const std::string& error) {
+    ended = error;
+    for (const auto& [id, node] : std::exchange(unanswered, {}))
+      replies.push_back({id, node, {}, error.empty() ? "the network is closed" : error});
+  }
+
+  bool has_lost_requests_ = false;
   std::mutex disconnecting_;
   std::condition_variable changed_;
   std::size_t handling_ = 0;  // requests that the nodes here have not answered
@@ -228,6 +249,7 @@ std::uint64_t network::send(std::uint32_t node, actors::payload request) {
   const std::lock_guard lock(state_->mutex);
   if (state_->stopping || state_->ended) throw std::runtime_error("the network is closed");
   const auto id = ++state_->last_id;
+  state_->unanswered[id] = node;
   state_->endpoint->post({messages::call_kind::request, id, node, std::move(request)});
   return id;
 }

@@ -1,9 +1,12 @@
 #!/usr/bin/python3
 """An actor of each kind throws once in the real program. Usage: failures_test.py STARLING"""
+import contextlib
+import fcntl
 import json
 import pathlib
 import re
 import shutil
+import signal
 import sys
 import tempfile
 import urllib.request
@@ -58,7 +61,8 @@ class Programs(standing.Standing):
 
     def ends_with_cause(self, process, log, kind):
         self.assertEqual(process.wait(100), 1, log())
-        self.assertEqual(log().count(f"has failed: {FAULT} (in its {kind} actor)"), 1, log())
+        cause = rf"starling: .* has failed: {FAULT} \(in its {kind} actor\)"
+        self.assertEqual(len(re.findall(cause, log())), 1, log())
 
     def test_every_kind_has_a_case(self):
         self.run_with("nodes", status=1)
@@ -73,7 +77,8 @@ class Programs(standing.Standing):
     def test_a_member_is_restarted_with_a_warning(self):
         for kind in RESTARTED_IN_RUN:
             with self.subTest(kind):
-                result = json.loads(self.run_with(f"{kind}:20", "topology.kind=star"))
+                result = json.loads(self.run_with(f"{kind}:{20 if kind == 'node' else 1}",
+                                                  "topology.kind=star"))
                 self.assertEqual((result["rounds"], result["restarts"]), (12, 1))
                 self.assertRegex(result["warnings"][0], f"{kind} .* was restarted: {FAULT}")
 
@@ -85,7 +90,8 @@ class Programs(standing.Standing):
 
     def test_colluding_nodes_fail_with_their_actor(self):
         result = json.loads(self.run_with("conspiracy:3", "adversaries.count=1",
-                                          "adversaries.attack.kind=alie", status=1))
+                                          "adversaries.attack=a_little_is_enough",
+                                          status=1))
         self.assertEqual(result["stopped_by"], "node_failed")
         self.assertIn(FAULT, result["detail"])
 
@@ -95,7 +101,9 @@ class Programs(standing.Standing):
             "program": "study.onnx", "data": {"kind": "csv", "path": str(TABLES / "{host}.csv")},
             "hosts": {"list": [{"name": name, "address": f"127.0.0.1:{7600 + i}", "nodes": 1}
                                for i, name in enumerate(consortium.THREE)]}}))
-        self.call(*planted("program_part:4"), "starling", "run", "study.yaml", status=1)
+        result = json.loads(self.call(*planted("program_part:4"), "starling", "run", "study.yaml",
+                                      "--json=-", status=1))
+        self.assertIn(f"restarted: {FAULT}", result["detail"])
         self.assertIn(FAULT, self.said)
 
     def test_a_host_fails_with_an_actor_of_its_connections(self):
@@ -150,7 +158,8 @@ class Programs(standing.Standing):
         api = self.serve()
         worker = self.start(*planted("worker"), "starling", "worker", "--server", api.url)
         self.ends_with_cause(worker, worker.log, "worker")
-        agent = self.start(*planted("agent"), "starling", "agent", "--gun", "127.0.0.1:0")
+        agent = self.start(*planted("agent"), "starling", "agent", "--gun=127.0.0.1:0",
+                           "--gun-prefix=shared")
         self.ends_with_cause(agent, agent.log, "agent")
 
 
@@ -173,7 +182,7 @@ class Federation(consortium.Consortium):
 
     def test_a_decision_is_confirmed_or_only_stored(self):
         self.found(["north", "south"], approve="manual")
-        runs = [self.submit(f"--seed={seed}") for seed in (1, 2, 3)]
+        runs = [self.submit(f"--set=swarm.seed={seed}") for seed in (1, 2, 3)]
         until(lambda: all(run[:12] in self.call("site", "pending", "north") for run in runs))
         self.assertEqual(self.call("site", "deny", "north", runs[0]), f"{runs[0][:12]} is denied\n")
         self.run_program("kill", "-STOP", self.processes["north"].pid)
@@ -193,20 +202,21 @@ class Federation(consortium.Consortium):
         port, = hosts.free_ports(1)
         self.urls["north"] = self.serve("north", "--metrics", f"127.0.0.1:{port}")
         self.assertEqual(self.http("/healthz", at="north"), "ok\n")
-        policy = self.folder / "north/site.yaml"
-        text = policy.read_text()
-        self.run_program("mkfifo", "pipe")
-        (self.folder / "pipe").replace(policy)  # to read it is to wait, as on a lost mount
-        until(lambda: "site actor of the site does not answer" in self.http("/healthz", at="north"))
+        signal.signal(signal.SIGIO, signal.SIG_IGN)
+        policy = self.enterContext(open(self.folder / "north/site.yaml"))
+
+        def has_lease():  # the site then waits to open the file, as on a lost mount
+            with contextlib.suppress(BlockingIOError):
+                return fcntl.fcntl(policy, fcntl.F_SETLEASE, fcntl.F_WRLCK) == 0
+        until(has_lease)
+        until(lambda: "site actor of the site does not answer" in self.http("/healthz", at="north"),
+              20)
         self.assertEqual(self.status, 503)
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         for path in ("healthz", "readyz"):
             with self.assertRaisesRegex(OSError, "503"):
                 opener.open(f"http://127.0.0.1:{port}/{path}")
-        with open(policy, "w") as pipe:
-            (self.folder / "whole").write_text(text)
-            (self.folder / "whole").replace(policy)
-            pipe.write(text)
+        policy.close()
         until(lambda: self.http("/healthz", at="north") == "ok\n")
 
 

@@ -52,6 +52,12 @@ class Shortages(consortium.Consortium):
         with open(self.folder / f"{name}.log", "w") as log, process.stdout:
             process.copy = subprocess.Popen(["cat"], stdin=process.stdout, stdout=log)
 
+    def kill(self, name):
+        copy = self.processes[name].copy
+        super().kill(name)
+        copy.kill()
+        copy.wait()
+
     def configure(self, name, **policy):
         super().configure(name, {"path": str(self.table)}, allow=["training"], isolation="off")
 
@@ -88,7 +94,8 @@ class Shortages(consortium.Consortium):
         for seed, (name, shortage) in enumerate(itertools.product(("north", "hub"), SHORTAGES)):
             with self.subTest(name=name, shortage=shortage):
                 with self.short_of(name, shortage):
-                    self.attempt("federation", "submit", "swarm.yaml", f"--seed={seed}", "--as=lab")
+                    self.attempt("federation", "submit", "swarm.yaml", f"--set=swarm.seed={seed}",
+                                 "--as=lab")
 
                 def is_idle():
                     if self.has_exited(name, shortage):
@@ -98,7 +105,7 @@ class Shortages(consortium.Consortium):
                                 and all(run["state"] not in ("waiting", "running")
                                         for run in self.http("runs")["runs"]))
                 until(is_idle)
-                self.ends(self.submit(f"--seed={100 + seed}"))
+                self.ends(self.submit(f"--set=swarm.seed={100 + seed}"))
 
     def test_a_job_server(self):
         def serve():
@@ -135,8 +142,8 @@ class Shortages(consortium.Consortium):
         for shortage in SHORTAGES:
             with self.subTest(shortage):
                 for name in fleet.names:
-                    self.start(name, *fleet.words(name, "--out", f"{name}-{shortage}"))
-                until(lambda: rounds() > 0)
+                    self.start(name, *fleet.words(name, "--report", f"{name}-{shortage}"))
+                until(lambda: rounds() > 0 or self.assertIsNone(self.processes["b"].poll()))
                 with self.short_of("b", shortage):
                     pass
                 before = rounds()

@@ -46,14 +46,6 @@ class handler_actor : public handler_handle::base {
         [this](const call_message& request) { with_->on_reply(answer(with_->handler, request)); }};
   }
 
-  /// The call fails, as all later ones will.
-  void on_exception(const std::exception_ptr& problem) {
-    const auto& content = current_mailbox_element()->content();
-    if (!content.match_elements<call_message>()) return;
-    const auto& request = content.get_as<call_message>(0);
-    with_->on_reply(failure_of(request.id, request.node, failure_text(problem)));
-  }
-
  private:
   const handler_actors::options* with_;  // outlives the actor system
 };
@@ -64,7 +56,12 @@ struct handler_actors::running {
   explicit running(options given)
       : with(std::move(given)),
         runtime({std::max<std::size_t>(1, std::min(with.threads, with.nodes)), 1},
-                {"the handlers"}) {}
+                {.name = "a node",
+                 .on_failure = [this](actor_owner& owner) { report_failure(owner); }}) {}
+
+  void report_failure(const actor_owner& owner) const try { owner.throw_if_failed(); } catch (...) {
+    with.on_failure(failure_text(std::current_exception()));
+  }
 
   options with;
   actor_runtime runtime;
@@ -84,11 +81,6 @@ handler_actors::handler_actors(options with)
 handler_actors::~handler_actors() = default;
 
 void handler_actors::post(call_message request) const {
-  try {
-    running_->runtime.owner().throw_if_failed();
-  } catch (const std::exception& error) {
-    return running_->with.on_reply(failure_of(request.id, request.node, error.what()));
-  }
   const auto& node = running_->nodes[request.node - running_->with.first_node];
   caf::anon_send(node, std::move(request));
 }

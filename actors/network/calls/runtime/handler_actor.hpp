@@ -21,6 +21,8 @@ class handler_actors {
     std::size_t threads = 1;  ///< Handlers that run at once.
     call_handler handler;
     std::function<void(call_message)> on_reply;  ///< Called on the handler's thread.
+    /// Likewise, once an actor has failed outside its handler. Its requests get no reply.
+    std::function<void(const std::string&)> on_failure;
   };
 
   explicit handler_actors(options with);
