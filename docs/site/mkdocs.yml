@@ -307,5 +307,6 @@ nav:
           - docs/decisions/0052-a-model-is-split-into-fixed-pipelines.md
           - docs/decisions/0053-defaults-that-were-unsafe.md
           - docs/decisions/0054-two-compilers-in-the-quick-build.md
+          - docs/decisions/0055-every-actor-has-an-owner.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

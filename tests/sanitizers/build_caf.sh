@@ -17,12 +17,12 @@ apt=(apt-get -qq -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$PW
   -o "Dir::State::Lists=$PWD/lists" -o "Dir::Cache=$PWD/cache" -o "APT::Sandbox::User=$(id -un)")
 "${apt[@]}" update
 # apt checks the archive against the signed list. Debian's own files beside it are not needed.
-"${apt[@]}" source --download-only --tar-only actor-framework || [ -f ./*.orig.tar.gz ]
+"${apt[@]}" source --download-only --tar-only actor-framework || compgen -G '*.orig.tar.gz'
 tar -xf ./*.orig.tar.gz --strip-components=1
 
 # One unit for each library, against the installed headers. The macros of ripemd_160 come last.
 for part in core io openssl; do
-  find "libcaf_$part/src" -name '*.cpp' | sort | sed '/ripemd_160/{h;d};${p;x}' |
+  find "libcaf_$part/src" -name '*.cpp' | sort | sed -e /ripemd_160/'{h;d}' -e \$G |
     sed -n 's/..*/#include "&"/p' >"$part.cpp"
 done
 sed -i '/native_socket.cpp/i #define port_of port_of_native_socket' io.cpp  # two files define it

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <future>
+#include <memory>
 #include <stdexcept>
 #include <string>
 #include <system_error>
@@ -15,6 +16,10 @@ namespace starling::actors {
 /// Throws unless that many more threads can exist at once. CAF 0.17 hangs in the constructor of an
 /// actor system that can start only some of its threads.
 inline void require_threads(std::size_t count) {
+  // glibc aborts if a new thread finds no memory for its thread-local objects.
+  constexpr std::size_t spare_bytes = std::size_t{8} << 20U;
+  const auto spare = std::make_unique_for_overwrite<char[]>(spare_bytes);  // NOLINT(*-c-arrays)
+  *static_cast<volatile char*>(spare.get()) = 0;  // or the allocation is removed
   messages::first_failure ignored;
   std::vector<std::jthread> started;
   started.reserve(count);

@@ -133,7 +133,6 @@ void report_personal_models(const plan& shared, run_result& result) {
 /// Completes the result while the other hosts can still cosign the record of it.
 void conclude(run_result& result, const plan& shared, const run_settings& settings,
               host_connections* hosts) {
-  if (shared.program) shared.program->complete(result);
   const bool succeeded = result.succeeded();
   // Nobody writes to the books now.
   if (shared.personal && !result.model.empty()) result.personal = shared.personal(result.model);
@@ -291,6 +290,7 @@ stage_end run_actors(plan description, const run_settings& settings, const work_
   if (run.hosts) run.hosts->leave(result);
   take_measures(result, *shared, wall_start);
   run.end();
+  if (shared->program) shared->program->complete(result);
   crashes.explain(result, *shared);
   conclude(result, *shared, settings, run.hosts.get());
   return result;
