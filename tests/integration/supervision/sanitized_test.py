@@ -76,7 +76,7 @@ class Federation(consortium.Consortium):
         self.reaches(endless, 1)
         self.call("site", "deny", "north", endless)
         standing.until(lambda: self.state(endless)["state"] != "running")
-        self.lab("compute", *consortium.FORMULA)
+        self.call("program", "run", *consortium.FORMULA, "--data=patients", "--as=lab")
         for process in self.processes.values():
             process.send_signal(signal.SIGTERM)
             self.assertEqual(process.wait(100), 0)
