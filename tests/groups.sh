@@ -110,7 +110,7 @@ group benchmarks 45 \
   '^(deploy/experiments/bench|docs/benchmarks|tests/(integration/)?benchmarks)/|/bench_' \
   "python3-venv ${packages_firmware[*]} ${packages_firmware_riscv[*]}"
 group asan 60 '^cmake/(unchecked|.*[sS]anitize)|^tests/sanitizers/' libclang-rt-19-dev
-group tsan 40 '^actors/core/spawn/|^messages/threads/|^tests/sanitizers/' libclang-rt-19-dev
+group tsan 30 '^actors/core/spawn/|^messages/threads/|^tests/sanitizers/' libclang-rt-19-dev
 group fuzz 45 '^tests/fuzz/' libclang-rt-19-dev
 group install 28 \
   '^(cmake/|CMake|pyproject|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
