@@ -86,7 +86,7 @@ messages::result<ticket, std::string> ticket_from_word(std::string_view word) {
   word.remove_prefix(mark.size());
   octets packed(word.size());
   std::size_t length = 0;
-  if (word.size() > 2 * ticket_file_max ||
+  if (word.empty() || word.size() > 2 * ticket_file_max ||
       sodium_base642bin(packed.data(), packed.size(), word.data(), word.size(), " \t\r\n", &length,
                         nullptr, alphabet) != 0) {
     return broken;

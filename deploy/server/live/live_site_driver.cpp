@@ -111,12 +111,7 @@ void live_site::open(standing more) {
        fixed_route("/page.js", "text/javascript",
                    std::string(page_script()).append(embedded::page_js) + more_.script),
        fixed_route("/openapi.json", "application/json", openapi_text(more_.routes)),
-       {"GET",
-        "/healthz",
-        [](const auto&...) { return health_answer(); },
-        anybody,
-        0,
-        {"health", 1}},
+       {"GET", "/healthz", [](const auto&...) { return health_answer(); }, anybody, 0},
        overview_route("/readyz", ready, anybody),
        overview_route(
            "/metrics",
