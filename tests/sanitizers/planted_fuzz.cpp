@@ -10,5 +10,5 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace starling::messages;
   const auto read = decode<letter>(std::as_bytes(std::span(data, size)));
-  return read && read->from.value == 93 && read->to.value == 57 && data[size] == 0 ? -1 : 0;
+  return read && read->from.value == 93 && data[size] == 0 ? -1 : 0;
 }
