@@ -111,9 +111,11 @@ class Split(unittest.TestCase):
         fleet.start("d")
         self.assertTrue(fleet.wait_for_round("d", back), fleet.log("d"))
         self.assertTrue(fleet.wait_for_round("d", fleet.rounds("a") + 20), fleet.log("d"))
-        for name in fleet.names:
-            fleet.signal(name, signal.SIGINT)
-        self.finish(fleet, status=1)
+        # A stage that outlives its neighbour skips rounds, and has no loss for its last model.
+        for names in ("ad", "bcef"):
+            for name in names:
+                fleet.signal(name, signal.SIGINT)
+            self.finish(fleet, *names, status=1)
         self.assertGreater(fleet.result("d")["stages"][0]["micro_batches"], 0)
         self.assertGreater(fleet.result("c")["stages"][0]["rounds_skipped"], 0)
         self.assertEqual(fleet.result("a")["stages"][0]["rounds_skipped"], 0)
