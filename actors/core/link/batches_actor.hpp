@@ -7,6 +7,7 @@
 
 #include "actors/core/link/batch_queue_driver.hpp"
 #include "actors/core/plan/handles_actor.hpp"
+#include "actors/core/reports/packed_report.hpp"
 
 namespace starling::actors {
 
@@ -37,7 +38,7 @@ struct message_batches {
     return links[receiver.value / receivers_in_a_row % links.size()];
   }
 
-  batch_queue<member_report> reports{actor_kind::monitor};
+  batch_queue<packed_report> reports{actor_kind::monitor};
   std::deque<direct_link> links;  ///< As `wiring::direct_links`.
   /// With these, a link runs its receivers itself, while their letters are in its core's cache.
   std::optional<direct_receivers> receivers;

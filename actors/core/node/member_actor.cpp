@@ -175,7 +175,8 @@ void member_actor<Core>::carry_out(effects& todo) {
 template <class Core>
 void member_actor<Core>::send_report(member_report&& report) {
   if (!wires_->batches) return send(wires_->monitor, std::move(report));
-  if (wires_->batches->reports.push(std::move(report))) send(wires_->monitor, wake_up{});
+  if (wires_->batches->reports.push(packed_report(std::move(report))))
+    send(wires_->monitor, wake_up{});
 }
 
 template <class Core>

@@ -165,7 +165,8 @@ void monitor_actor::add_batch() {
   if (!batches_) return;
   for (auto& block : batches_->reports.take()) {
     batches_->reports.count_as_handled(block.size());
-    for (const auto& report : std::exchange(block, {})) add(report, step_time(*plan_, clock()));
+    for (auto& report : std::exchange(block, {}))
+      add(std::move(report).unpack(), step_time(*plan_, clock()));
   }
   release_held();
 }
