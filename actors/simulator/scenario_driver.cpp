@@ -1,6 +1,7 @@
 #include "actors/simulator/scenario_driver.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <exception>
 #include <map>
@@ -8,6 +9,8 @@
 
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
+#include "actors/core/spawn/actor_counts_driver.hpp"
+#include "actors/core/spawn/owned_actor.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/edge/gateway/native_agent.hpp"
@@ -235,6 +238,26 @@ void check_resuming(const scenario& drawn, const run_history& whole, checkpoint_
   }
 }
 
+/// A kind of actor whose failure ends the run.
+actor_kind kind_to_fail(const scenario& drawn) {
+  constexpr std::array kinds{actor_kind::link, actor_kind::monitor, actor_kind::supervisor};
+  return kinds[messages::substream(drawn.seed, "failing kind") % kinds.size()];
+}
+
+/// Runs it again, and one of the `handled` messages of that kind throws.
+void check_failing(const scenario& drawn, const run_history& whole, actor_kind kind,
+                   std::uint64_t handled, invariant_checks& checks) {
+  if (handled == 0) return;
+  const auto nth = 1 + messages::substream(drawn.seed, "failing message") % handled;
+  plant_actor_fault(kind, nth);
+  const auto failed = run_scenario(drawn);
+  plant_actor_fault(kind, 0);
+  check_failure(whole, failed,
+                "a " + std::string(traits_of(kind).name) + " throws at message " +
+                    std::to_string(nth) + " of " + std::to_string(handled),
+                checks);
+}
+
 }  // namespace
 
 run_history run_scenario(const scenario& drawn) {
@@ -252,7 +275,10 @@ seed_report simulate_scenario(const scenario& drawn) {
   check_history(history, report.checks);
   check_promises(history, promises_of(drawn), report.checks);
 
+  const auto kind = kind_to_fail(drawn);
+  const auto handled_before = figures_of(kind).messages;
   check_repeated(history, run_scenario(drawn), report.checks);
+  check_failing(drawn, history, kind, figures_of(kind).messages - handled_before, report.checks);
   check_resuming(drawn, history, std::move(written), report.checks);
   return report;
 }

@@ -90,6 +90,19 @@ TEST_CASE("simulator: a real run that waits for ever violates Termination") {
   CHECK(report.checks.violated(actors::invariant::termination));
 }
 
+TEST_CASE("simulator: an actor fails in each seed, and a result without a warning is a violation") {
+  auto drawn = scenario_with("topology.kind=ring");
+  for (drawn.seed = 1; drawn.seed <= 6; ++drawn.seed) {
+    const auto report = actors::simulate_scenario(drawn);
+    CHECK_FALSE(report.failed());
+    CHECK(report.checks.count(actors::invariant::failure_is_reported) == 1);
+  }
+  actors::invariant_checks checks;
+  const auto calm = actors::run_scenario(drawn);
+  actors::check_failure(calm, calm, "a link throws", checks);
+  CHECK(checks.violated(actors::invariant::failure_is_reported));
+}
+
 TEST_CASE("simulator: a real run violates the invariants of a stricter swarm") {
   auto history = actors::run_scenario(
       scenario_with("topology.kind=star; rounds.quorum=0.5; faults.work=10ms; faults.slow=2"));

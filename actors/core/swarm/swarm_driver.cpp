@@ -213,6 +213,14 @@ void connect_external_members(const wiring& wires, const run_settings& settings)
   wires.shared->external->connect_actors(std::move(wake), settings.interrupt);
 }
 
+/// The result was complete before, and is worth more than the exception.
+void warn_of_late_failure(const actor_owner& owner, run_result& result) try {
+  owner.throw_if_failed();
+} catch (...) {
+  result.warn(run_cause::node_failed,
+              "an actor failed after the last round: " + failure_text(std::current_exception()));
+}
+
 /// The result; or the plan that has ended, where its successor goes on.
 using stage_end = std::variant<run_result, std::shared_ptr<const plan>>;
 
@@ -290,6 +298,7 @@ stage_end run_actors(plan description, const run_settings& settings, const work_
   if (run.hosts) run.hosts->leave(result);
   take_measures(result, *shared, wall_start);
   run.end();
+  warn_of_late_failure(owner, result);
   if (shared->program) shared->program->complete(result);
   crashes.explain(result, *shared);
   conclude(result, *shared, settings, run.hosts.get());

@@ -43,6 +43,7 @@ enum class invariant : unsigned char {
   no_repeated_secure_round,
   micro_batch_counts_once,
   stages_agree_on_step,
+  failure_is_reported,
 };
 
 inline constexpr auto invariant_names = std::to_array<std::string_view>({"RoundsIncrease",
@@ -74,9 +75,10 @@ inline constexpr auto invariant_names = std::to_array<std::string_view>({"Rounds
                                                                          "NoFalseAccusation",
                                                                          "NoRepeatedSecureRound",
                                                                          "MicroBatchCountsOnce",
-                                                                         "StagesAgreeOnStep"});
+                                                                         "StagesAgreeOnStep",
+                                                                         "FailureIsReported"});
 static_assert(invariant_names.size() ==
-              static_cast<std::size_t>(invariant::stages_agree_on_step) + 1);
+              static_cast<std::size_t>(invariant::failure_is_reported) + 1);
 
 constexpr std::string_view to_string(invariant which) {
   return invariant_names[static_cast<std::size_t>(which)];

@@ -69,6 +69,15 @@ void check_resumed(const run_history& whole, const run_history& resumed, invaria
   });
 }
 
+void check_failure(const run_history& whole, const run_history& failed, const std::string& fault,
+                   invariant_checks& checks) {
+  const bool has_thrown = failed.results.empty() && !failed.exceptions.empty();
+  const bool has_warned = !failed.results.empty() && ending_of(failed) == ending_of(whole) &&
+                          failed.results[0].warnings.size() > whole.results[0].warnings.size();
+  checks.check(invariant::failure_is_reported, has_thrown || has_warned,
+               [&] { return fault + ", and the run ends with " + ending_of(failed); });
+}
+
 void check_history(const run_history& history, invariant_checks& checks) {
   check_ending(history, checks);
   check_rounds(history, checks);

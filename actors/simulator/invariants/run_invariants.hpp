@@ -17,6 +17,11 @@ void check_repeated(const run_history& first, const run_history& again, invarian
 /// ResumeIsExact: `resumed` began at a checkpoint of `whole`. Each is the run of one process.
 void check_resumed(const run_history& whole, const run_history& resumed, invariant_checks& checks);
 
+/// FailureIsReported: `failed` is the run of `whole` with the `fault` of an actor that nobody
+/// restarts. Each is the run of one process.
+void check_failure(const run_history& whole, const run_history& failed, const std::string& fault,
+                   invariant_checks& checks);
+
 /// All invariants that one history can show. It must not begin at a snapshot.
 void check_history(const run_history& history, invariant_checks& checks);
 
