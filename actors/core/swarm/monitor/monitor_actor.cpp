@@ -163,12 +163,33 @@ void monitor_actor::add_complete(const member_report& report, messages::time_poi
 
 void monitor_actor::add_batch() {
   if (!batches_) return;
+  writing_in_batch_.emplace();
   for (auto& block : batches_->reports.take()) {
     batches_->reports.count_as_handled(block.size());
     for (auto& report : std::exchange(block, {}))
       add(std::move(report).unpack(), step_time(*plan_, clock()));
   }
+  writing_in_batch_.reset();
+  write_held_checkpoint();
   release_held();
+}
+
+void monitor_actor::write_checkpoints() {
+  while (auto due = progress_.take_checkpoint()) {
+    held_checkpoint_ = std::move(due);
+    // The parts of a program wait for each.
+    if (plan_->program || writing_in_batch_ < std::chrono::seconds(1)) write_held_checkpoint();
+  }
+  if (progress_.over()) write_held_checkpoint();
+}
+
+void monitor_actor::write_held_checkpoint() {
+  const auto due = std::exchange(held_checkpoint_, nullptr);
+  if (!due) return;
+  const auto began = step_time(*plan_, clock());
+  if (on_checkpoint_) call_listener(*plan_, due->round.value, [&] { on_checkpoint_(*due); });
+  if (plan_->program) plan_->program->checkpoint_done(due->round);
+  if (writing_in_batch_) *writing_in_batch_ += step_time(*plan_, clock()) - began;
 }
 
 void monitor_actor::exchange(archive& a, const checkpoint* from) {
@@ -190,10 +211,7 @@ void monitor_actor::publish(std::vector<round_report> closed) {
     }
     if (on_round_) call_listener(*plan_, round.round, [&] { on_round_(round); });
   }
-  while (const auto due = progress_.take_checkpoint()) {
-    if (on_checkpoint_) call_listener(*plan_, due->round.value, [&] { on_checkpoint_(*due); });
-    if (plan_->program) plan_->program->checkpoint_done(due->round);
-  }
+  write_checkpoints();
   if (progress_.over() && done_) {
     auto history = progress_.unfinished();
     const bool continues = history != nullptr;

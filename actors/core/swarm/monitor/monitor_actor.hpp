@@ -45,6 +45,10 @@ class monitor_actor : public monitor_handle::base {
   /// Before any other message is handled, so that none overtakes a report.
   void add_batch();
   void publish(std::vector<round_report> closed);
+  /// Once the checkpoints of a batch have taken a second, only its last one is still written.
+  /// Otherwise nodes that outrun the disk would fill the memory, and an interrupt would wait.
+  void write_checkpoints();
+  void write_held_checkpoint();
 
   std::shared_ptr<const plan> plan_;
   progress progress_;
@@ -60,6 +64,8 @@ class monitor_actor : public monitor_handle::base {
   std::vector<member_report> before_start_figures_;
   std::optional<std::vector<std::shared_ptr<evaluation_batch>>> final_figures_;
   std::optional<messages::time_point> evaluations_due_;
+  std::shared_ptr<const checkpoint> held_checkpoint_;
+  std::optional<messages::duration> writing_in_batch_;  ///< None outside a batch.
   bool is_interrupted_ = false;
   bool has_asked_for_final_figures_ = false;
 };
