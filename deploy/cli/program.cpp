@@ -96,9 +96,13 @@ int program(int count, char** words, const extensions& own) {
   deploy::filter_terminal_output();
   deploy::explain_uncaught_bad_alloc();
   try {
-    deploy::end_with_failed_service();
+    if (const auto problem = deploy::end_with_failed_service(); !problem.empty()) {
+      std::cerr << "starling: " << problem << '\n';
+      return deploy::exit_usage;
+    }
     own.install();
     const int status = run_program(count, words, own);
+    deploy::warn_of_unused_fault();
     return deploy::has_service_failed() ? deploy::exit_failed : status;
   } catch (const missing_module& e) {
     std::cerr << "starling: " << e.what() << '\n';

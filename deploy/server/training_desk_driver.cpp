@@ -157,6 +157,8 @@ void training_desk::train(whole_run& all) {
     result.stopped_by = stop_reason::node_failed;
     result.detail = optimizers::failure_text(e);
   }
+  if (!result.succeeded() && result.stopped_by != stop_reason::interrupted)
+    tell(run_news::kind::problem, "the training has failed: " + result.detail);
   running_ = false;
   site_.ended(result);
 }

@@ -60,7 +60,7 @@ constexpr auto cause_texts = std::to_array<cause_text>({
     {run_cause::stopped_elsewhere, "stopped_elsewhere", "another site has stopped the program"},
     {run_cause::program_stopped, "program_stopped",
      "the program has stopped, or it has not converged"},
-    {run_cause::node_failed, "node_failed", "a node has failed repeatedly"},
+    {run_cause::node_failed, "node_failed", "a node has failed"},
     {run_cause::banned, "banned", "other sites have banned it"},
     {run_cause::nothing_trained, "nothing_trained", "no round had a usable update"},
     {run_cause::interrupted, "interrupted", "it was interrupted here"},

@@ -38,15 +38,23 @@ class metrics_service final : public run_service {
   }
 
   ~metrics_service() override {
+    if (is_running_) {  // it has thrown
+      run_result failed;
+      failed.stopped_by = stop_reason::node_failed;
+      metrics_->ended(failed);
+    }
     if (awaits_scrape_) metrics_->page().await_scrape();
   }
 
   void finish(run_result& result) override {
+    is_running_ = false;
     metrics_->ended(result);
     awaits_scrape_ = state_.wishes.metrics && result.stopped_by != stop_reason::interrupted;
   }
 
   void start(actors::run_settings& settings) override {
+    is_running_ = true;
+    awaits_scrape_ = state_.wishes.metrics.has_value();
     if (!settings.virtual_time) state_.ready.run.counters->phases.clock = transports::now;
     if (settings.on_checkpoint) metrics_->show(checkpoints_);
     settings.on_round = [this, next = std::move(settings.on_round),
@@ -66,6 +74,7 @@ class metrics_service final : public run_service {
   }
 
   run_state& state_;
+  bool is_running_ = false;
   bool awaits_scrape_ = false;
   std::shared_ptr<actors::swarm_metrics> metrics_;
   std::shared_ptr<actors::checkpoint_metrics> checkpoints_ =

@@ -65,14 +65,18 @@ class Programs(standing.Standing):
         self.assertEqual(len(re.findall(cause, log())), 1, log())
 
     def test_every_kind_has_a_case(self):
-        self.run_with("nodes", status=1)
+        self.run_with("nodes", status=2)
         self.assertCountEqual(
             re.search("these kinds: (.*)", self.said)[1].split(", "),
             [*IN_LIBRARY, *RESTARTED_IN_RUN, *FAIL_RUN, *FAIL_HOST, *END_SERVER, *OWN_TESTS,
              *(kind for _, kind in END_FEDERATION)])
         for fault in ("node:", "node:0", "node:1x", ":1"):
-            self.run_with(fault, status=1)
-            self.assertIn("STARLING_FAIL_ACTOR must be KIND or KIND:N", self.said)
+            self.run_with(fault, status=2)
+            self.assertIn(f"STARLING_FAIL_ACTOR must be KIND or KIND:N, not '{fault}'", self.said)
+
+    def test_a_fault_that_never_happens_is_named(self):
+        self.run_with("hub")
+        self.assertIn("STARLING_FAIL_ACTOR had no effect: the hub actors", self.said)
 
     def test_a_member_is_restarted_with_a_warning(self):
         for kind in RESTARTED_IN_RUN:
@@ -87,6 +91,42 @@ class Programs(standing.Standing):
             with self.subTest(kind):
                 self.run_with(f"{kind}:2", status=1)
                 self.assertIn(FAULT, self.said)
+
+    def test_the_last_scrape_shows_a_run_that_an_actor_has_failed(self):
+        (self.folder / "swarm.yaml").write_text(SWARM + "swarm: {nodes: 2}\n")
+        run = self.start(*planted("link:300"), "starling", "run", "swarm.yaml",
+                         "--set=rounds.max=1000", "--set=topology.kind=mesh",
+                         "--set=faults.work=50ms", "--set=links.emulate.latency=1ms",
+                         "--metrics=127.0.0.1:0")
+        url = "http://127.0.0.1:%s/metrics" % self.says(run, r"metrics on port (\d+)\n")[1]
+
+        def scrape():
+            as_prometheus = {"X-Prometheus-Scrape-Timeout-Seconds": "10"}
+            with urllib.request.urlopen(urllib.request.Request(url, None, as_prometheus)) as page:
+                text = page.read().decode()
+            return "\nstarling_run_status 2\n" in text and text
+        self.assertIn('starling_actor_failures_total{kind="link"} 1\n',
+                      consortium.until(scrape, pause=3))
+        self.assertEqual(run.wait(100), 1)
+
+    def test_a_server_logs_why_its_training_has_failed(self):
+        (self.folder / "swarm.yaml").write_text(SWARM)
+        api = self.serve("swarm.yaml", wrapper=planted("link:2"))
+        self.says(self.server, f"the training has failed: {FAULT}")
+        self.assertEqual(api("GET", "/healthz"), b"ok\n")
+
+    def test_nodes_that_outrun_the_disk_stop_with_a_checkpoint_of_their_last_round(self):
+        (self.folder / "swarm.yaml").write_text(
+            SWARM + "swarm: {nodes: 3}\ncheckpoint: {every: 1, path: checkpoint}\n")
+        run = self.start("starling", "run", "swarm.yaml", "--set=rounds.max=1000000",
+                         "--json=first.json", "--progress=0")
+        self.says(run, r"round 2000/")
+        run.terminate()
+        self.assertEqual(run.wait(100), 1)
+        rounds = json.loads((self.folder / "first.json").read_text())["rounds"]
+        resumed = json.loads(self.call("starling", "run", "swarm.yaml", "--resume=checkpoint",
+                                       f"--set=rounds.max={rounds + 1}", "--json=-"))
+        self.assertEqual([one["round"] for one in resumed["per_round"]], [rounds + 1])
 
     def test_colluding_nodes_fail_with_their_actor(self):
         result = json.loads(self.run_with("conspiracy:3", "adversaries.count=1",
