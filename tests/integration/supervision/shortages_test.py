@@ -30,6 +30,10 @@ SHORTAGES = {
 SECONDS = 3
 NOBODY = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
 AS_USER = NOBODY if os.getuid() == 0 else ()  # root has no limit on threads
+CAN_MOUNT = subprocess.run(["unshare", "--mount", "true"], capture_output=True,
+                           check=False).returncode == 0
+if CAN_MOUNT:
+    SHORTAGES["space"] = (None, None, "No space left|disk is full")
 
 
 class Shortages(consortium.Consortium):
@@ -61,19 +65,49 @@ class Shortages(consortium.Consortium):
     def configure(self, name, **policy):
         super().configure(name, {"path": str(self.table)}, allow=["training"], isolation="off")
 
+    def serve(self, name, *flags):
+        self.give_disk(name)
+        return super().serve(name, *flags)
+
+    def give_disk(self, name):
+        """Moves the folder of that name to a small file system of its own."""
+        path = self.folder / name
+        self.run_program(*AS_USER, "mkdir", "-p", name)
+        if not CAN_MOUNT or path.is_mount():
+            return
+        path.rename(self.folder / "moved")
+        path.mkdir()
+        self.run_program("mount", "-t", "tmpfs", "-o", "size=400m", "none", path)
+        self.addCleanup(self.run_program, "umount", "--lazy", path)
+        self.run_program("cp", "-aT", "moved", path)
+        shutil.rmtree(self.folder / "moved")
+
     @contextlib.contextmanager
-    def short_of(self, name, shortage):
-        option, limit, _ = SHORTAGES[shortage]
+    def full_disk(self, name):
+        filler = self.folder / name / "filler"
+        self.assertIn("No space", self.run_program("dd", "if=/dev/zero", f"of={filler}", "bs=1M",
+                                                   status=1))
+        yield
+        filler.unlink()
+
+    @contextlib.contextmanager
+    def limited(self, name, option, limit):
         usual = resource.getrlimit(getattr(resource, f"RLIMIT_{option.upper()}"))[0]
         prlimit = (*AS_USER, "prlimit", "--pid", str(self.processes[name].pid))
         self.run_program(*prlimit, f"--{option}={limit}:")
-        over = time.monotonic() + SECONDS
-        with contextlib.suppress(OSError, AssertionError, subprocess.TimeoutExpired):
-            yield  # what is asked of it meanwhile may fail
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            self.processes[name].wait(max(0, over - time.monotonic()))
+        yield
         subprocess.run([*prlimit, f"--{option}={usual if usual >= 0 else 'unlimited'}:"],
                        capture_output=True, check=False)
+
+    @contextlib.contextmanager
+    def short_of(self, name, shortage):
+        option, limit, _ = SHORTAGES[shortage]
+        with self.limited(name, option, limit) if option else self.full_disk(name):
+            over = time.monotonic() + SECONDS
+            with contextlib.suppress(OSError, AssertionError, subprocess.TimeoutExpired):
+                yield  # what is asked of it meanwhile may fail
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                self.processes[name].wait(max(0, over - time.monotonic()))
 
     def has_exited(self, name, shortage):
         process = self.processes[name]
@@ -109,8 +143,10 @@ class Shortages(consortium.Consortium):
 
     def test_a_job_server(self):
         def serve():
-            self.start("server", self.starling, "serve", "--page=127.0.0.1:0", "--workers=1")
+            self.start("server", self.starling, "serve", "--page=127.0.0.1:0", "--workers=1",
+                       "--state=server/state")
             return self.logged("server", r"page at (\S+)\n")[1]
+        self.give_disk("server")
         url = serve()
         for shortage in SHORTAGES:
             with self.subTest(shortage):
@@ -136,13 +172,15 @@ class Shortages(consortium.Consortium):
                     "faults: {work: 20ms}\ncheckpoint: {every: 5}\nhosts:\n")
         if AS_USER:
             self.run_program("chown", "-R", "65534:65534", ".")
+        for name in fleet.names:
+            self.give_disk(name)
 
         def rounds():
             return len(re.findall("^round ", fleet.log("b"), re.M))
         for shortage in SHORTAGES:
             with self.subTest(shortage):
                 for name in fleet.names:
-                    self.start(name, *fleet.words(name, "--report", f"{name}-{shortage}"))
+                    self.start(name, *fleet.words(name, "--report", f"{name}/{shortage}"))
                 until(lambda: rounds() > 0 or self.assertIsNone(self.processes["b"].poll()))
                 with self.short_of("b", shortage):
                     pass
