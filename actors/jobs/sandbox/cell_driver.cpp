@@ -19,6 +19,7 @@
 #include "actors/jobs/sandbox/wabt_interpreter_driver.hpp"
 #include "actors/jobs/sandbox/wabt_rewrite_driver.hpp"
 #include "actors/jobs/sandbox/wabt_translator_driver.hpp"
+#include "messages/instruction_sets.hpp"
 
 namespace starling::actors {
 
@@ -47,10 +48,15 @@ void lock_cell(std::uint64_t more_bytes) {
                                   BPF_JUMP(BPF_JMP | BPF_JEQ, own_architecture, 1, 0),
                                   BPF_STMT(BPF_RET, SECCOMP_RET_KILL_PROCESS),
                                   BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr))};
-  for (const std::uint32_t call :
-       {SYS_read, SYS_write, SYS_mmap, SYS_munmap, SYS_mremap, SYS_mprotect, SYS_brk, SYS_futex,
-        SYS_getrusage, SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_sigaltstack,
-        SYS_exit_group}) {
+  std::vector<std::uint32_t> calls{
+      SYS_read,           SYS_write,        SYS_mmap,        SYS_munmap,    SYS_mremap,
+      SYS_mprotect,       SYS_brk,          SYS_futex,       SYS_getrusage, SYS_rt_sigaction,
+      SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_sigaltstack, SYS_exit_group};
+#ifdef STARLING_SANITIZED
+  // UndefinedBehaviorSanitizer writes an object to a pipe, to learn whether it can be read.
+  calls.insert(calls.end(), {SYS_pipe2, SYS_close});
+#endif
+  for (const auto call : calls) {
     filter.insert(filter.end(),
                   {BPF_JUMP(BPF_JMP | BPF_JEQ, call, 0, 1), BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW)});
   }

@@ -60,7 +60,7 @@ class Programs(standing.Standing):
         api = self.serve("--workers=1")
         worker = self.worker()
         for job in [api.submit(dataset=list(range(size))) for size in (1, 50, 7)]:
-            api.result(job)
+            self.assertEqual(api.result(job)["status"], "completed")
             self.assertEqual(api("GET", "/healthz"), b"ok\n")
         self.assertGreater(api.metric('actor_messages_total{kind="dispatcher"}'), 0)
         for process in (worker, self.server):
