@@ -109,7 +109,7 @@ group soak 15 \
 group benchmarks 45 \
   '^(deploy/experiments/bench|docs/benchmarks|tests/(integration/)?benchmarks)/|/bench_' \
   "python3-venv ${packages_firmware[*]} ${packages_firmware_riscv[*]}"
-group asan 60 '^cmake/(unchecked|.*[sS]anitize)|^tests/sanitizers/' libclang-rt-19-dev
+group asan 50 '^cmake/(unchecked|.*[sS]anitize)|^tests/sanitizers/' libclang-rt-19-dev
 group tsan 30 '^actors/core/spawn/|^messages/threads/|^tests/sanitizers/' libclang-rt-19-dev
 group fuzz 45 '^tests/fuzz/' libclang-rt-19-dev
 group install 28 \
