@@ -1,7 +1,6 @@
 #pragma once
 
 #include <deque>
-#include <optional>
 
 #include <caf/resumable.hpp>
 
@@ -14,10 +13,9 @@ namespace starling::actors {
 /// A link that also takes `wake_up`: there are letters in its batch.
 using batch_link_handle = link_handle::extend<caf::reacts_to<wake_up>>;
 
-/// What a link needs of its receivers to run them. The prefetching functions accept null.
+/// What a link needs of its receivers to run them.
 struct direct_receivers {
-  void (*prefetch_actor)(const member_handle&);
-  void (*prefetch_core)(const member_handle&);  ///< What a step reads through the actor's pointers.
+  void (*prefetch_actor)(const member_handle&);  ///< Accepts null.
   /// False: the receiver is busy, and must be sent the letter.
   bool (*hear_if_idle)(const member_handle&, const messages::letter&, caf::execution_unit&);
 };
@@ -40,8 +38,11 @@ struct message_batches {
 
   batch_queue<packed_report> reports{actor_kind::monitor};
   std::deque<direct_link> links;  ///< As `wiring::direct_links`.
-  /// With these, a link runs its receivers itself, while their letters are in its core's cache.
-  std::optional<direct_receivers> receivers;
+  /// A link runs its receivers itself, while their letters are in its core's cache.
+  bool links_resume_receivers = false;
+  /// With that: begins to load what a receiver's step reads through its pointers.
+  void (*prefetch_receiver)(const caf::resumable&) = nullptr;
+  direct_receivers receivers{};  ///< With that, too.
 };
 
 }  // namespace starling::actors

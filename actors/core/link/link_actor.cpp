@@ -17,11 +17,16 @@ namespace {
 
 constexpr std::size_t receivers_per_group = 8;
 
+caf::scheduled_actor& actor_of(const member_handle& member) {
+  // NOLINTNEXTLINE(*-static-cast-downcast): every member is one
+  return *static_cast<caf::scheduled_actor*>(caf::actor_cast<caf::abstract_actor*>(member));
+}
+
 /// In a large swarm no receiver is in the cache. Loading many at once overlaps the waits.
 void prefetch_mailbox(const member_handle& member) {
   if (!member) return;
   auto* control = caf::actor_cast<caf::actor_control_block*>(member);
-  auto* actor = static_cast<caf::scheduled_actor*>(control->get());
+  auto* actor = &actor_of(member);
   __builtin_prefetch(control, 1);
   __builtin_prefetch(actor);
   __builtin_prefetch(&actor->mailbox(), 1);
@@ -69,7 +74,7 @@ void link_actor::carry_batch() {
   const auto add = [&due](auto& letters) {
     for (auto& what : letters) due.emplace_back(what.to.value, &what);
   };
-  if (!wires_->batches->receivers) {
+  if (!wires_->batches->links_resume_receivers) {
     std::ranges::for_each(blocks, add);
     return deliver(due, nullptr);
   }
@@ -119,7 +124,7 @@ void link_actor::deliver(std::vector<addressed_letter>& due, receiver_turns* tur
 
 /// The actors of the next group are loaded while those of this one run.
 void link_actor::run_receivers(std::span<const addressed_letter> due, receiver_turns& turns) {
-  const auto& nodes = *wires_->batches->receivers;
+  const auto& nodes = wires_->batches->receivers;
   std::array<member_handle, receivers_per_group> receivers;
   for (std::size_t first = 0; first < due.size(); first += receivers_per_group) {
     const auto size = std::min(receivers_per_group, due.size() - first);
@@ -135,7 +140,7 @@ void link_actor::run_receivers(std::span<const addressed_letter> due, receiver_t
       }
     });
     for (std::size_t i = 0; i < size; ++i) {
-      nodes.prefetch_core(receivers[i]);
+      if (receivers[i]) wires_->batches->prefetch_receiver(actor_of(receivers[i]));
       if (const auto* update = std::get_if<messages::model_update>(&due[first + i].second->what))
         prefetch_storage(update->parameters);
     }
@@ -151,7 +156,7 @@ void link_actor::run_receivers(std::span<const addressed_letter> due, receiver_t
 /// Gives way to the other links after each round.
 caf::resumable::resume_result link_actor::resume(caf::execution_unit* worker,
                                                  std::size_t messages_max) {
-  const bool takes_turns = batch_ != nullptr && wires_ && wires_->batches->receivers;
+  const bool takes_turns = batch_ != nullptr && wires_ && wires_->batches->links_resume_receivers;
   return batch_link_handle::base::resume(worker, takes_turns ? 1 : messages_max);
 }
 

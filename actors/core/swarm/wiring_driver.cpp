@@ -36,9 +36,6 @@ direct_receivers nodes_as_receivers() {
             __builtin_prefetch(caf::actor_cast<caf::actor_control_block*>(member), 1);
             as_node(member)->prefetch();
           },
-          [](const member_handle& member) {
-            if (member) as_node(member)->core().prefetch();
-          },
           [](const member_handle& member, const messages::letter& what, caf::execution_unit& unit) {
             auto* node = as_node(member);
             return node->handle_if_idle(unit, [&] { node->hear(what); });
@@ -56,6 +53,11 @@ void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>
                                run.options.rounds.mode != round_mode::asynchronous;
   if (wires->batches && are_plain_peers && !run.home && !run.live.pool &&
       run.graph->nodes() >= enough * message_batches::receivers_in_a_row) {
+    wires->batches->links_resume_receivers = true;
+    wires->batches->prefetch_receiver = [](const caf::resumable& receiver) {
+      // NOLINTNEXTLINE(*-static-cast-downcast): all members are nodes
+      static_cast<const node_actor&>(receiver).core().prefetch();
+    };
     wires->batches->receivers = nodes_as_receivers();
   }
   for (std::size_t i = 0; i < count; ++i) {
