@@ -163,6 +163,7 @@ nav:
           - docs/reference/checkpoint.md
           - docs/reference/events.md
           - docs/reference/fleet-file.md
+          - docs/reference/host-lists.md
           - docs/reference/site-file.md
           - docs/reference/site-record.md
           - docs/reference/isolation.md
