@@ -19,6 +19,10 @@ GUARDS = {
     "failover": {
         **dict.fromkeys(("MAJORITY", "STATE_CHECK", "TERM_CHECK", "RECOVERY"), "NoFork"),
         **dict.fromkeys(("SKIP", "WINDOW"), "NoRepeatedSecureRound")},
+    "lists": dict.fromkeys(
+        ("MAJORITY", "KEY_CHECK", "JOINT_MAJORITY", "LATER_LIST_CHECK", "OLD_MAJORITY",
+         "EVERY_LIST", "RETURN_CHECK", "START_CHECK", "FIRST_LIST", "OLD_MAJORITY_OF_ALL",
+         "NUMBER_ORDER", "LOST_MAJORITY"), "OneGroupCloses"),
     "unmasking": {
         "SECURE_TERMS": "InputStaysHidden", "MASK_THRESHOLD": "InputStaysHidden",
         "ONE_SIGNATURE": "NeverBothShares", "SURVIVOR_THRESHOLD": "ThresholdToUnmask",
