@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/network/membership/host_lists.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/swarm_file.hpp"
@@ -179,6 +180,9 @@ class fleet_reader {
     auto whole_text = read_whole(into_.swarm_path);
     if (!whole_text) return error(document, "swarm", whole_text.error());
     into_.swarm_text = *std::move(whole_text);
+    const auto lists = into_.swarm_path.parent_path() / actors::host_lists_file;
+    std::error_code unknown;
+    if (std::filesystem::exists(lists, unknown)) into_.host_lists = lists;
     return std::nullopt;
   }
 

@@ -43,6 +43,7 @@ struct fleet {
   /// After so long without a word from here a node is ended; and an SSH connection, from here.
   std::chrono::microseconds silence_max = std::chrono::seconds(30);
   std::vector<fleet_host> hosts;
+  std::filesystem::path host_lists{};  ///< `hosts.signed` beside the swarm file; empty: none.
 };
 
 /// Reads a fleet file and the swarm file that it names.

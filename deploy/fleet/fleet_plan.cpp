@@ -17,7 +17,7 @@ std::string host_plan(const fleet& f, const fleet_host& host, const std::string&
   text += "  in       " + host.directory + '\n';
   text += "  keeps    an earlier report and checkpoint there, under numbered names\n";
   text += "  sends    " + f.swarm_path.string() + " as swarm.yaml\n";
-  for (const auto& file : sent_files(host)) {
+  for (const auto& file : sent_files(f, host)) {
     text += "           " + file.from.string() + " as " + file.name + '\n';
   }
   text += "  starts   " + shell_line(node_command(f, host, own_program)) + '\n';
@@ -37,7 +37,7 @@ std::string why_impossible(const fleet& f, const fleet_host& host) {
            entry->peer;
   }
   std::vector<std::filesystem::path> read;
-  for (const auto& file : sent_files(host)) read.push_back(file.from);
+  for (const auto& file : sent_files(f, host)) read.push_back(file.from);
   if (!host.here()) read.insert(read.end(), {host.identity, host.known_hosts});
   for (const auto& path : read) {
     if (const auto there = read_whole(path); !there) return there.error();

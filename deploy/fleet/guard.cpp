@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "actors/network/membership/host_lists.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
@@ -189,6 +190,12 @@ std::vector<sent_file> sent_files(const fleet_host& host) {
   return all;
 }
 
+std::vector<sent_file> sent_files(const fleet& f, const fleet_host& host) {
+  auto all = sent_files(host);
+  if (!f.host_lists.empty()) all.push_back({actors::host_lists_file, f.host_lists});
+  return all;
+}
+
 std::vector<std::string> node_command(const fleet& f, const fleet_host& host,
                                       const std::string& own_program) {
   std::vector<std::string> words;
@@ -217,7 +224,7 @@ messages::result<std::string, std::string> opening_words(const fleet& f, const f
   auto swarm = file_words("swarm.yaml", f.swarm_text);
   if (!swarm) return swarm;
   words += *swarm;
-  for (const auto& one : sent_files(host)) {
+  for (const auto& one : sent_files(f, host)) {
     auto content = read_whole(one.from);
     if (!content) return content;
     auto file = file_words(one.name, *content);

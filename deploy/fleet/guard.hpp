@@ -34,6 +34,8 @@ struct sent_file {
 };
 /// The keys and certificates of a host; its swarm file is sent too.
 std::vector<sent_file> sent_files(const fleet_host& host);
+/// The same, and the signed host lists if the fleet has them.
+std::vector<sent_file> sent_files(const fleet& f, const fleet_host& host);
 
 /// The node's own command line. `own_program`: what runs here where the file names nothing.
 std::vector<std::string> node_command(const fleet& f, const fleet_host& host,

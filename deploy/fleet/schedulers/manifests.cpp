@@ -178,7 +178,7 @@ std::string kubernetes_files(const std::string& kind, const std::string& name,
 std::vector<archived_file> files_of_host(const fleet& f, fleet_host host) {
   std::vector<archived_file> files{{"swarm.yaml", f.swarm_text}};
   std::string names = " swarm.yaml";
-  for (const auto& one : sent_files(host)) {
+  for (const auto& one : sent_files(f, host)) {
     const auto content = read_whole(one.from);
     if (!content) throw std::runtime_error(content.error());
     files.push_back({one.name, *content});
