@@ -76,11 +76,13 @@ class Provision(unittest.TestCase):
                            check=True)
             elsewhere.append(home / name)
             self.assertEqual((home / name / "node.key").stat().st_mode & 0o777, 0o600)
+            self.assertTrue((home / name / "hosts.signed").exists())
+            self.assertFalse(list(home.rglob("organiser*")))
         shutil.rmtree(self.folder / "hosts")
         alone = json.loads(self.call("run", "swarm.yaml", "--quiet", "--json", "-"))
         self.assertEqual(self.learn(elsewhere), {alone["model_hash"]})
 
-    def test_a_host_is_added_and_the_others_need_a_new_swarm_file_alone(self):
+    def test_a_host_is_added_and_the_others_need_a_new_swarm_file_and_list_alone(self):
         self.write("ab")
         self.write("ab", SWARM.replace("nodes: 6", "nodes: 4"))
         self.call("provision", "swarm.yaml", "--tls")
@@ -89,7 +91,7 @@ class Provision(unittest.TestCase):
         said = self.call("provision", "swarm.yaml", "--add", "c", "--address",
                          f"localhost:{port}", "--nodes", "2")
         rows = {line.split()[0]: line for line in said.split("\n") if line}
-        self.assertRegex(rows["a"], r" swarm\.yaml$")
+        self.assertRegex(rows["a"], r" swarm\.yaml, hosts\.signed$")
         self.assertRegex(rows["c"], r" the folder$")
         for name, key in keys.items():
             self.assertEqual((self.folder / "hosts" / name / "node.key").read_bytes(), key)
@@ -98,6 +100,29 @@ class Provision(unittest.TestCase):
         card = ssl._ssl._test_decode_cert(str(self.folder / "hosts/c/certificate.pem"))
         self.assertEqual(card["subjectAltName"], (("DNS", "localhost"),))
         self.assertEqual(len(self.learn([self.folder / "hosts" / name for name in "abc"])), 1)
+
+    def test_hosts_are_removed_and_their_keys_are_kept(self):
+        self.write("abcd", SWARM.replace("nodes: 6", "nodes: 8"))
+        self.assertIn("List 1 of the hosts", self.call("provision", "swarm.yaml"))
+        said = self.call("provision", "--remove", "b", "swarm.yaml")
+        for part in ("List 2 of the hosts", "swarm.edition: 2", "hosts/b is kept"):
+            self.assertIn(part, said)
+        self.assertTrue((self.folder / "hosts/b/node.key").exists())
+        self.assertNotIn("List ", self.call("provision", "swarm.yaml"))
+        said = self.call("provision", "swarm.yaml", "--remove", "d", "--remove", "a",
+                         "--danger-force-removal")
+        self.assertRegex(said, "(?s)List 3 of the hosts.*two swarms")
+        self.assertEqual(len(self.learn([self.folder / "hosts/c"])), 1)
+
+    def test_an_edited_swarm_file_of_an_earlier_release_is_not_taken_for_list_1(self):
+        self.write()
+        self.call("provision", "swarm.yaml")
+        for file in [*self.folder.rglob("hosts.signed"), *self.folder.rglob("organiser.*")]:
+            file.unlink()
+        file = self.folder / "hosts/swarm.yaml"
+        lines = file.read_text().replace("nodes: 6", "nodes: 4").splitlines(keepends=True)
+        file.write_text("".join(lines[:-1]))
+        self.assertIn("List 2 of the hosts", self.call("provision", "hosts/swarm.yaml"))
 
     def test_roles_that_the_topology_lacks_are_rejected(self):
         self.write(swarm=SWARM.replace("mesh", "star"))
@@ -123,6 +148,9 @@ class Provision(unittest.TestCase):
         self.call("provision", "fleet.yaml", "--tls")
         ended = json.loads(self.call("up", "hosts/fleet.yaml", "--yes", "--quiet", "--json", "-"))
         self.assertEqual([host["state"] for host in ended["hosts"]], ["succeeded"] * 2, ended)
+        lists = (self.folder / "hosts/hosts.signed").read_bytes()
+        self.assertEqual([file.read_bytes() for file in self.folder.rglob("work/*/hosts.signed")],
+                         [lists] * 2)
 
     def test_the_start_script_finds_inputs_in_its_folder_first_and_then_where_the_caller_is(self):
         self.write()
@@ -161,6 +189,11 @@ class Provision(unittest.TestCase):
                 (["swarm.yaml", "--add", "a", "--address", "10.0.0.1:7600"], "a host 'a' already"),
                 (["swarm.yaml", "--add", "d"], "--address"),
                 (["swarm.yaml", "--add", "d", "--address", "10.0.0.1"], "10.0.0.1"),
+                (["swarm.yaml", "--remove", "d"], "has no host 'd'"),
+                (["swarm.yaml", "--remove=a", "--remove=b", "--remove=c"], "the last host"),
+                (["swarm.yaml", "--remove=d", "--add=d", "--address=localhost:1"], "both name"),
+                (["swarm.yaml", "--danger-force-removal"], "removes no host"),
+                (["swarm.yaml", "--danger-force-removal", "--force"], "--force"),
                 (["swarm.yaml", "--days", "0"], "1 to 3650"),
                 (["none.yaml"], "none.yaml"),
                 (["swarm.yaml", "-o", "swarm.yaml"], "is an input"),

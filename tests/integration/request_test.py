@@ -131,7 +131,7 @@ class Requests(unittest.TestCase):
                 self.assertNotIn(secret, exchanged)
             with tarfile.open(self.organiser / "hosts" / f"{name}.tar.gz") as bundle:
                 self.assertEqual(bundle.getnames(), [f"{name}/{file}" for file in (
-                    "swarm.yaml", "start.sh", "certificate.pem", "authority.pem")])
+                    "swarm.yaml", "hosts.signed", "start.sh", "certificate.pem", "authority.pem")])
         alone = self.run_program(self.starling, "run", "swarm.yaml", "--quiet", "--json", "-")
         self.assertEqual(self.train()["model_hash"], json.loads(alone)["model_hash"])
         self.assertIn("--tls-key tls.key.pem", (self.site("ant") / "start.sh").read_text())

@@ -16,6 +16,7 @@
 #include "deploy/config/document.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/fleet/provision/host_files.hpp"
 #include "deploy/fleet/provision/hosts_text.hpp"
 #include "deploy/fleet/provision/provision_driver.hpp"
 #include "deploy/report/figures/text_table.hpp"
@@ -30,6 +31,7 @@ struct provision_arguments {
   std::string file;
   std::string output = "hosts";
   std::optional<std::string> added;
+  std::vector<std::string> removed;
   std::vector<std::string> requests;
   std::string address;
   std::size_t nodes = 1;
@@ -38,6 +40,7 @@ struct provision_arguments {
   bool renew = false;
   bool archive = false;
   bool force = false;
+  bool danger_force_removal = false;
 };
 
 using read_fleet = messages::result<fleet, std::string>;
@@ -56,23 +59,51 @@ bool is_fleet_file(const node& document) {
   return is("hosts", node::kind::sequence) || is("swarm", node::kind::scalar);
 }
 
+read_fleet with_swarm_text(fleet f, std::string text, const std::string& file) {
+  f.swarm_text = std::move(text);
+  auto again = read_swarm_text(f.swarm_text, file, std::filesystem::path(file).parent_path());
+  if (!again) return unreadable(again.error());
+  f.swarm = std::move(again->options);
+  return f;
+}
+
+/// The file of a federated program need not have swarm.nodes.
+std::size_t nodes_in_all(const swarm_options& swarm) {
+  if (!swarm.program.enabled()) return swarm.nodes;
+  std::size_t nodes = 0;
+  for (const auto& host : swarm.hosts.list) nodes += host.nodes;
+  return nodes;
+}
+
+/// Only the final text has to be a valid swarm file: a relay and its leaves go in any order.
+read_fleet with_removed(fleet f, const provision_arguments& a) {
+  auto hosts = f.swarm.hosts.list;
+  auto nodes = nodes_in_all(f.swarm);
+  auto text = f.swarm_text;
+  for (const auto& name : a.removed) {
+    const auto host = std::ranges::find(hosts, name, &host_options::name);
+    if (host == hosts.end()) {
+      return messages::failure{"--remove: " + a.file + " has no host '" + name + "'"};
+    }
+    if (hosts.size() == 1) return messages::failure{"--remove: " + name + " is the last host"};
+    nodes -= std::min(nodes, host->nodes);
+    auto rest = without_host(text, a.file, static_cast<std::size_t>(host - hosts.begin()), nodes);
+    if (!rest) return unreadable(rest.error());
+    text = *std::move(rest);
+    hosts.erase(host);
+  }
+  return with_swarm_text(std::move(f), std::move(text), a.file);
+}
+
 read_fleet with_added(fleet f, const provision_arguments& a) {
   const auto& hosts = f.swarm.hosts.list;
   if (std::ranges::find(hosts, *a.added, &host_options::name) != hosts.end()) {
     return messages::failure{"--add: " + a.file + " has a host '" + *a.added + "' already"};
   }
   host_options one{*a.added, a.address, a.nodes};
-  if (f.swarm.program.enabled()) {  // its file need not have swarm.nodes
-    f.swarm.nodes = 0;
-    for (const auto& host : hosts) f.swarm.nodes += host.nodes;
-  }
-  auto text = with_host(f.swarm_text, a.file, one, f.swarm.nodes + a.nodes);
+  auto text = with_host(f.swarm_text, a.file, one, nodes_in_all(f.swarm) + a.nodes);
   if (!text) return unreadable(text.error());
-  f.swarm_text = *std::move(text);
-  auto again = read_swarm_text(f.swarm_text, a.file, std::filesystem::path(a.file).parent_path());
-  if (!again) return unreadable(again.error());
-  f.swarm = std::move(again->options);
-  return f;
+  return with_swarm_text(std::move(f), *std::move(text), a.file);
 }
 
 /// The hosts of a swarm file, of which nothing more is known than that.
@@ -93,6 +124,11 @@ read_fleet fleet_of_swarm(const provision_arguments& a) {
     auto more = with_added(std::move(f), a);
     if (!more) return more;
     f = *std::move(more);
+  }
+  if (!a.removed.empty()) {
+    auto fewer = with_removed(std::move(f), a);
+    if (!fewer) return fewer;
+    f = *std::move(fewer);
   }
   for (const auto& host : f.swarm.hosts.list) {
     f.hosts.push_back({.name = host.name, .at = std::string(at_home), .directory = "."});
@@ -158,8 +194,30 @@ void print_key_origins(const std::vector<provisioned_host>& hosts) {
             << central << "\nA site with its own keys puts the files of its folder next to them.\n";
 }
 
-void tell(const fleet& f, const provision_wishes& wishes,
-          const std::vector<provisioned_host>& hosts) {
+void print_new_list(const actors::host_list& list, const provision_arguments& a) {
+  const std::filesystem::path output = a.output;
+  std::cout << "List " << list.number << " of the hosts is in "
+            << (output / actors::host_lists_file).string() << ", signed with "
+            << (output / organiser_key_name).string() << ", which stays here.\n";
+  if (list.number == 1) return;
+  std::cout << "Running hosts with `swarm.edition: 2` take it up once their folders have the new "
+            << "swarm.yaml and " << actors::host_lists_file << ".\n";
+  if (list.forced) {
+    std::cout << "The list is forced: if the removed hosts still run, there are two swarms.\n";
+  } else if (!a.removed.empty()) {
+    std::cout << "A majority of the earlier list needs both files; removed hosts count too.\n";
+  }
+  for (const auto& name : a.removed) {
+    std::error_code unknown;
+    if (!std::filesystem::exists(output / name, unknown)) continue;
+    std::cout << name << " is removed. Its folder " << (output / name).string()
+              << " is kept, with any keys; delete it unless the host may return.\n";
+  }
+}
+
+void tell(const fleet& f, const provision_arguments& a, const provision_wishes& wishes,
+          const std::vector<provisioned_host>& hosts,
+          const std::optional<actors::host_list>& new_list) {
   constexpr auto soon = std::chrono::days(30);
   std::vector<std::vector<std::string>> rows{
       {"host", "folder", "certificate until", "files to copy"}};
@@ -186,6 +244,7 @@ void tell(const fleet& f, const provision_wishes& wishes,
   }
   std::cout << "The swarm file with the peer ids is " << (wishes.output / "swarm.yaml").string()
             << "; each folder has a copy.\n";
+  if (new_list) print_new_list(*new_list, a);
   tell_places(f.swarm);
   if (f.swarm.checkpoint.every > 0 && !f.swarm.checkpoint.path.empty()) {
     std::cout
@@ -214,12 +273,22 @@ int provision_hosts(const provision_arguments& a) {
   wishes.now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   wishes.requests.assign(a.requests.begin(), a.requests.end());
   wishes.on_remark = log_line;
+  wishes.danger_force_removal = a.danger_force_removal;
+  std::optional<actors::host_list> new_list;
+  wishes.on_new_list = [&new_list](const actors::host_list& list) { new_list = list; };
   wishes.fleet = is_fleet_file(*document);
   if (wishes.fleet && a.added) {
     return refuse("--add takes a swarm file; of a fleet, write the host into both files");
   }
-  if (a.added) {
-    if (const auto why = unwritable_file(a.file); !why.empty()) return refuse("--add: " + why);
+  if (wishes.fleet && !a.removed.empty()) {
+    return refuse("--remove takes a swarm file; of a fleet, delete the host from both files");
+  }
+  const bool edits_file = a.added || !a.removed.empty();
+  if (const auto why = edits_file ? unwritable_file(a.file) : ""; !why.empty()) {
+    return refuse((a.added ? "--add: " : "--remove: ") + why);
+  }
+  if (a.added && std::ranges::find(a.removed, *a.added) != a.removed.end()) {
+    return refuse("--add and --remove both name '" + *a.added + "'");
   }
   const auto read = wishes.fleet ? fleet_of_file(a) : fleet_of_swarm(a);
   if (!read) return refuse(read.error());
@@ -228,14 +297,14 @@ int provision_hosts(const provision_arguments& a) {
     refuse(made.error().why);
     return made.error().in_file ? exit_usage : exit_failed;
   }
-  if (a.added) {
+  if (edits_file) {
     const auto written = write_whole(a.file, read->swarm_text);
     if (!written) {
       refuse(written.error());
       return exit_failed;
     }
   }
-  tell(*read, wishes, *made);
+  tell(*read, a, wishes, *made, new_list);
   return std::cout ? exit_success : exit_failed;
 }
 
@@ -282,10 +351,23 @@ void add_provision(CLI::App& program, int& status) {
       ->type_name("N")
       ->needs(added);
   added->needs(address);
-  command->add_flag(
+  command
+      ->add_option("--remove", a->removed,
+                   "Remove the host with this name from the swarm file; repeat it for several. Its "
+                   "folder and keys are kept")
+      ->allow_extra_args(false)
+      ->type_name("NAME");
+  auto* force = command->add_flag(
       "--force", a->force,
-      "Regenerate all keys, including the CA key. The old keys of every host stop working, except "
+      "Regenerate all keys, including the CA key and the organiser's, and begin again with list 1 "
+      "of the hosts. The old keys of every host stop working, except "
       "those of hosts that sent a request, which get new certificates");
+  command
+      ->add_flag("--danger-force-removal", a->danger_force_removal,
+                 "Let a removal or a new key take effect without a majority of the earlier hosts, "
+                 "when that majority is lost for good. If those hosts still run, there are two "
+                 "swarms")
+      ->excludes(force);
   command->footer(
       "Existing files are kept. Running the command again creates only what is missing, for "
       "example for a host that was added or whose address changed.");

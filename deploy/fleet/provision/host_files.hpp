@@ -5,6 +5,8 @@
 #include <array>
 #include <filesystem>
 
+#include "actors/network/membership/host_lists.hpp"
+
 namespace starling::deploy {
 
 inline constexpr unsigned owner_only = 0600;
@@ -17,16 +19,15 @@ struct host_file {
   unsigned rights;
 };
 inline constexpr std::array host_files = {
-    host_file{"swarm.yaml", everybody_reads},
-    host_file{"start.sh", everybody_runs},
-    host_file{"node.key", owner_only},
-    host_file{"node.key.pub", everybody_reads},
-    host_file{"certificate.pem", everybody_reads},
-    host_file{"tls.key.pem", owner_only},
-    host_file{"authority.pem", everybody_reads},
+    host_file{"swarm.yaml", everybody_reads},   host_file{actors::host_lists_file, everybody_reads},
+    host_file{"start.sh", everybody_runs},      host_file{"node.key", owner_only},
+    host_file{"node.key.pub", everybody_reads}, host_file{"certificate.pem", everybody_reads},
+    host_file{"tls.key.pem", owner_only},       host_file{"authority.pem", everybody_reads},
 };
-inline constexpr std::array beside_hosts = {"authority.pem", "authority.key.pem", "swarm.yaml",
-                                            "fleet.yaml"};
+inline constexpr const char* organiser_key_name = "organiser.key";
+inline constexpr std::array beside_hosts = {
+    "authority.pem",    "authority.key.pem", "swarm.yaml",           "fleet.yaml",
+    organiser_key_name, "organiser.key.pub", actors::host_lists_file};
 
 /// The path of `file` from the folder of the swarm file; empty if it is outside that folder.
 inline std::filesystem::path path_below(const std::filesystem::path& swarm_file,

@@ -79,6 +79,22 @@ class annotated_text {
     replace(line_end, 0, '\n' + std::string(list.column - 1, ' ') + "- " + element);
   }
 
+  /// The list must have another element.
+  void remove_element(const node& list, std::size_t index) {
+    const node& element = list.children[index];
+    if (is(place(list), '[')) {
+      const bool is_last = index + 1 == list.children.size();
+      const auto begin = is_last ? end_of(list.children[index - 1]) : place(element);
+      const auto end = is_last ? end_of(element) : place(list.children[index + 1]);
+      return replace(begin, end - begin, "");
+    }
+    const auto begin = text_.rfind('\n', text_.rfind('-', place(element))) + 1;
+    const node& last = element.children.back();
+    const bool ends_with_key = !is(place(element), '{') && last.what == node::kind::null;
+    const auto end = ends_with_key ? place(last.key_line, last.key_column) : end_of(element);
+    replace(begin, std::min(text_.find('\n', end), text_.size() - 1) + 1 - begin, "");
+  }
+
   [[nodiscard]] std::string changed() && {
     std::ranges::reverse(changes_);  // of two at one place the first one stands first
     std::ranges::stable_sort(changes_, std::ranges::greater(), &change::at);
@@ -164,8 +180,37 @@ changed_text checked(annotated_text text, const std::string& name, const node& o
   if (list != nullptr && is_there(*again, *list)) return made;
   return messages::failure{
       config_error{name, old.line, old.column, "hosts.list",
-                   "nothing can be put in here in the way it is written",
+                   "nothing can be put in or taken out here in the way it is written",
                    "a line for each host: - {name: ant, address: \"10.0.0.1:7600\", nodes: 2}"}};
+}
+
+void set_swarm_nodes(annotated_text& changed, const node& document, const std::string& in_all) {
+  const node* swarm = child_of(document, "swarm");
+  const bool section = swarm != nullptr && !swarm->children.empty();
+  if (section) {
+    changed.set_scalar(*swarm, "nodes", in_all);
+  } else if (swarm == nullptr) {
+    changed.add_key(document, "swarm: {nodes: " + in_all + '}');
+  } else {
+    changed.set_scalar(document, "swarm", "{nodes: " + in_all + '}');
+  }
+}
+
+bool has_swarm_nodes(const node& document, const std::string& in_all) {
+  const node* held = child_of(document, "swarm");
+  held = held == nullptr ? nullptr : child_of(*held, "nodes");
+  return held != nullptr && held->text == in_all;
+}
+
+/// Whether `now` has the keys and values of `old`, apart from the node `removed` of `old`.
+bool equals_without(const node& now, const node& old, const node& removed) {
+  if (now.what != old.what || now.key != old.key || now.text != old.text) return false;
+  auto next = now.children.begin();
+  for (const node& child : old.children) {
+    if (&child == &removed) continue;
+    if (next == now.children.end() || !equals_without(*next++, child, removed)) return false;
+  }
+  return next == now.children.end();
 }
 
 }  // namespace
@@ -202,22 +247,34 @@ changed_text with_host(const std::string& text, const std::string& name, const h
   changed.add_element(*list, "{name: " + quoted(added.name) +
                                  ", address: " + quoted(added.address) +
                                  ", nodes: " + std::to_string(added.nodes) + '}');
-  const node* swarm = child_of(*document, "swarm");
-  const bool section = swarm != nullptr && !swarm->children.empty();
-  if (section) {
-    changed.set_scalar(*swarm, "nodes", in_all);
-  } else if (swarm == nullptr) {
-    changed.add_key(*document, "swarm: {nodes: " + in_all + '}');
-  } else {
-    changed.set_scalar(*document, "swarm", "{nodes: " + in_all + '}');
-  }
+  set_swarm_nodes(changed, *document, in_all);
   return checked(std::move(changed), name, *list, [&](const node& all, const node& now) {
-    const node* held = child_of(all, "swarm");
-    held = held == nullptr ? nullptr : child_of(*held, "nodes");
     const node* last = child_of(now.children.back(), "name");
     return now.children.size() == list->children.size() + 1 && last != nullptr &&
-           last->text == added.name && held != nullptr && held->text == in_all;
+           last->text == added.name && has_swarm_nodes(all, in_all);
   });
+}
+
+changed_text without_host(const std::string& text, const std::string& name, std::size_t index,
+                          std::size_t nodes) {
+  const auto document = parse_document(text, name);
+  if (!document) return messages::failure{document.error()};
+  const node* list = host_list(*document);
+  if (list == nullptr || list->children.size() < 2 || index >= list->children.size() ||
+      list->children[index].children.empty()) {
+    return no_hosts(name);
+  }
+  annotated_text shortened(text);
+  shortened.remove_element(*list, index);
+  const auto rest = checked(std::move(shortened), name, *list, [&](const node& all, const node&) {
+    return equals_without(all, *document, list->children[index]);
+  });
+  if (!rest) return rest;
+  const auto in_all = std::to_string(nodes);
+  annotated_text counted(*rest);
+  set_swarm_nodes(counted, *parse_document(*rest, name), in_all);
+  return checked(std::move(counted), name, *list,
+                 [&](const node& all, const node&) { return has_swarm_nodes(all, in_all); });
 }
 
 }  // namespace starling::deploy

@@ -25,4 +25,10 @@ messages::result<std::string, config_error> with_host(const std::string& text,
                                                       const std::string& name,
                                                       const host_options& added, std::size_t nodes);
 
+/// The text without the host at `index` of hosts.list, and with `nodes` in all. Comments on the
+/// lines of that host go with it. Errors: as above, also for the only host.
+messages::result<std::string, config_error> without_host(const std::string& text,
+                                                         const std::string& name, std::size_t index,
+                                                         std::size_t nodes);
+
 }  // namespace starling::deploy

@@ -14,6 +14,7 @@
 #include "deploy/fleet/provision/host_files.hpp"
 #include "deploy/fleet/provision/host_names.hpp"
 #include "deploy/fleet/provision/hosts_text.hpp"
+#include "deploy/fleet/provision/organiser_driver.hpp"
 #include "deploy/fleet/provision/site_requests_driver.hpp"
 #include "deploy/fleet/provision/start_script.hpp"
 #include "deploy/fleet/provision/tar_archive.hpp"
@@ -58,6 +59,12 @@ std::string text_of(const fs::path& file) {
   return *std::move(text);
 }
 
+void make_folder(const fs::path& folder) {
+  std::error_code error;
+  fs::create_directories(folder, error);
+  if (error) fail(folder.string() + ": cannot be made a folder: " + error.message());
+}
+
 /// Writes a file unless it says this already. Whether it was written.
 bool put(const fs::path& file, const std::string& content, unsigned rights) {
   if (is_there(file) && text_of(file) == content) return false;
@@ -83,13 +90,16 @@ class provisioner {
     tls_ = wishes_.tls || is_there(authority_file()) || need_certificates(f_.swarm.hosts.list);
     if (tls_) prepare_authority();
     for (std::size_t i = 0; tls_ && i < members_.size(); ++i) sign_request(i);
-    std::error_code error;
-    fs::create_directories(wishes_.output, error);
-    if (error) fail(wishes_.output.string() + ": cannot be made a folder: " + error.message());
+    auto lists = prepare_organiser_files(f_, wishes_);
+    if (!lists) throw refused{lists.error()};
+    lists_ = *std::move(lists);
+    make_folder(wishes_.output);
     if (!authority_.key.empty()) {
       put(authority_key(), authority_.key, owner_only);
       put(authority_file(), authority_.certificate, everybody_reads);
     }
+    for (std::size_t i = 0; i < members_.size(); ++i) write_fresh_key(i);
+    write_host_lists();
     if (is_there(wishes_.output / "swarm.yaml"))
       earlier_swarm_ = text_of(wishes_.output / "swarm.yaml");
     keep(wishes_.output / "swarm.yaml", f_.swarm_text);
@@ -99,6 +109,7 @@ class provisioner {
       if (!f_.swarm.hosts.list[i].is_seat()) equip(i);
     }
     if (wishes_.fleet) write_fleet();
+    if (lists_.new_list && wishes_.on_new_list) wishes_.on_new_list(*lists_.new_list);
     return std::move(made_);
   }
 
@@ -295,6 +306,30 @@ class provisioner {
     own.certificate = must(requested_certificate(key, terms, authority_), authority_key().string());
   }
 
+  /// Comes before the lists, so that a call that fails signs no key that it then loses.
+  void write_fresh_key(std::size_t number) const {
+    if (!members_[number].fresh) return;
+    const auto file = folder(f_.swarm.hosts.list[number]) / "node.key";
+    if (!wishes_.replace_keys && is_there(public_file(file))) {
+      fail(file.string() + " is missing; put it back, or delete " + public_file(file).string() +
+           " to give this host a new key");
+    }
+    make_folder(file.parent_path());
+    const auto why = write_key_files(file, *members_[number].seeds, wishes_.replace_keys);
+    if (!why.empty()) fail(why);
+  }
+
+  /// The key comes first: lists without their key could not be continued.
+  void write_host_lists() const {
+    const auto file = wishes_.output / actors::host_lists_file;
+    if (lists_.new_key) {
+      keep(file, lists_.content);
+      const auto why = write_key_files(wishes_.output / organiser_key_name, *lists_.new_key, true);
+      if (!why.empty()) fail(why);
+    }
+    put(file, lists_.content, everybody_reads);
+  }
+
   void equip(std::size_t number) {
     const auto& host = f_.swarm.hosts.list[number];
     const member& own = members_[number];
@@ -302,16 +337,10 @@ class provisioner {
     made.first = !is_there(made.folder / "swarm.yaml");
     made.lacks_key = !own.seeds && own.request == nullptr;
     made.peer = own.peer;
-    std::error_code error;
-    fs::create_directories(made.folder, error);
-    if (error) fail(made.folder.string() + ": cannot be made a folder: " + error.message());
+    make_folder(made.folder);
     auto& known = entry(host);
     known.key = made.folder / "node.key";
-    if (own.fresh) {
-      const auto why = write_key_files(known.key, *own.seeds, wishes_.replace_keys);
-      if (!why.empty()) fail(why);
-      made.changed.emplace_back("node.key");
-    }
+    if (own.fresh) made.changed.emplace_back("node.key");
     if (own.request != nullptr) {
       answer_request(own, made);
     } else if (tls_) {
@@ -324,6 +353,7 @@ class provisioner {
     keep(made.folder / "swarm.yaml", f_.swarm_text);
     keep(made.folder / "start.sh", script);
     give(made, "swarm.yaml", f_.swarm_text);
+    give(made, actors::host_lists_file, lists_.content);
     if (copy_program_to(made.folder)) made.changed.push_back(program_path_.string());
     give(made, "start.sh", script);
     const auto packed = made.folder.string() + ".tar.gz";
@@ -399,6 +429,7 @@ class provisioner {
   std::string earlier_swarm_{};  // what the output had before
   bool tls_ = false;
   certificate_authority authority_{};  // without its key where that is elsewhere
+  organiser_files lists_{};
   std::vector<provisioned_host> made_{};
 };
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/network/membership/host_lists.hpp"
 #include "deploy/fleet/fleet_file.hpp"
 #include "messages/types/result.hpp"
 
@@ -24,6 +25,8 @@ struct provision_wishes {
   /// Certificate requests. No key is created for their hosts, in this call or a later one.
   std::vector<std::filesystem::path> requests{};
   std::function<void(const std::string&)> on_remark{};  ///< Warnings, and where files were kept.
+  bool danger_force_removal = false;  ///< Marks the new list of hosts as `forced`.
+  std::function<void(const actors::host_list&)> on_new_list{};  ///< Once all is written.
 };
 
 /// What a host has been given.
@@ -45,8 +48,9 @@ struct provision_fault {
 };
 
 /// Writes for each host of the swarm what it lacks: its key, a certificate that holds, the swarm
-/// file with all peer ids, its start script. What is there and will do stays as it is, so that a
-/// second call changes nothing. The authority's key goes into no host's folder.
+/// file with all peer ids, the signed host lists, its start script. What is there and will do stays
+/// as it is, so that a second call changes nothing. The keys of the authority and of the organiser
+/// go into no host's folder.
 ///
 /// `f.hosts` are those of hosts.list, in any order.
 messages::result<std::vector<provisioned_host>, provision_fault> provision(

@@ -21,6 +21,11 @@ std::string grown(const std::string& text) {
   return made ? *made : to_string(made.error());
 }
 
+std::string shrunk(const std::string& text, std::size_t index) {
+  const auto made = without_host(text, "swarm.yaml", index, 2);
+  return made ? *made : to_string(made.error());
+}
+
 }  // namespace
 
 TEST_CASE("peer ids are put in however the hosts are written, and all else stays") {
@@ -90,4 +95,26 @@ TEST_CASE("what has no hosts, or is no document, is refused with its place") {
   CHECK(filled("hosts: {list: [{name: a}]}", {"a", "b"}).starts_with("swarm.yaml: hosts.list"));
   CHECK(filled("hosts: {list: [", {"a"}).starts_with("swarm.yaml:1:"));
   CHECK(grown("hosts: {list: []}").find("there are no hosts") != std::string::npos);
+}
+
+TEST_CASE("a host is taken out however the hosts are written, and all else stays") {
+  const std::string head = "swarm: {nodes: 2}\nhosts:\n  list:\n";
+  const std::vector<std::string> lines{
+      "    - {name: ant, nodes: 1}  # its own\n", "    - name: bee\n      # slow\n      peer:\n",
+      "    -\n      name: cat\n      columns:\n        - a-b\n", "    - {name: dog,\n       }\n"};
+  const std::string tail = "# the data\ndata: {kind: digits}\n";
+  for (std::size_t index = 0; index < lines.size(); ++index) {
+    auto all = head;
+    auto rest = head;
+    for (std::size_t i = 0; i < lines.size(); ++i) {
+      all += lines[i];
+      rest += i == index ? "" : lines[i];
+    }
+    CHECK(shrunk(all + tail, index) == rest + tail);
+    CHECK(shrunk(all, index) == rest);
+  }
+  const std::string flow = "swarm: {nodes: 3}\nhosts: {list: [{name: a}, {name: b}]}";
+  CHECK(shrunk(flow, 0) == "swarm: {nodes: 2}\nhosts: {list: [{name: b}]}");
+  CHECK(shrunk(flow, 1) == "swarm: {nodes: 2}\nhosts: {list: [{name: a}]}");
+  CHECK(shrunk(shrunk(flow, 1), 0).find("there are no hosts") != std::string::npos);
 }

@@ -54,9 +54,30 @@ struct workshop {
   [[nodiscard]] std::string text(const std::string& name) const {
     return folder.text("out/" + name);
   }
+  [[nodiscard]] actors::host_lists lists() const {
+    const auto read = actors::read_host_lists_of_any_swarm(text("hosts.signed"));
+    REQUIRE(read);
+    return *read;
+  }
+  /// Leaves what a release before 0.5 would have written.
+  void remove_signed_lists() const {
+    for (const auto* file : {"organiser.key", "organiser.key.pub", "hosts.signed",
+                             "ant/hosts.signed", "bee/hosts.signed"}) {
+      REQUIRE(fs::remove(wishes.output / file));
+    }
+  }
 };
 
 using names = std::vector<std::string>;
+
+std::string replaced(std::string text, const std::string& old, const std::string& now) {
+  return text.replace(text.find(old), old.size(), now);
+}
+
+std::string with_cat(const std::string& text) {
+  return replaced(text, "nodes: 4", "nodes: 5") +
+         "    - {name: cat, address: \"10.0.0.3:7600\", nodes: 1}\n";
+}
 
 }  // namespace
 
@@ -66,17 +87,19 @@ TEST_CASE(
   const auto made = shop.must(far_hosts);
   REQUIRE(made.size() == 2);
   CHECK(made[0].first);
-  for (const auto* file : {"ant/node.key", "ant/tls.key.pem", "authority.key.pem"}) {
+  for (const auto* file :
+       {"ant/node.key", "ant/tls.key.pem", "authority.key.pem", "organiser.key"}) {
     CHECK(fs::status(shop.wishes.output / file).permissions() ==
           (fs::perms::owner_read | fs::perms::owner_write));
   }
   for (const auto& entry : fs::directory_iterator(shop.wishes.output / "ant")) {
     CHECK(shop.text("ant/" + entry.path().filename().string()) != shop.text("authority.key.pem"));
+    CHECK(shop.text("ant/" + entry.path().filename().string()) != shop.text("organiser.key"));
   }
   CHECK(shop.text("ant/node.key") != shop.text("bee/node.key"));
 }
 
-TEST_CASE("a second call changes nothing, and one more host only the swarm file of the others") {
+TEST_CASE("a second call changes nothing, and one more host no key of the others") {
   const workshop shop;
   static_cast<void>(shop.must(far_hosts));
   const auto key = shop.text("ant/node.key");
@@ -85,7 +108,7 @@ TEST_CASE("a second call changes nothing, and one more host only the swarm file 
   std::string more = far_hosts;
   more.replace(more.find("nodes: 4"), 8, "nodes: 5");
   const auto made = shop.must(more + "    - {name: cat, address: \"10.0.0.3:7600\", nodes: 1}\n");
-  CHECK(made[0].changed == names{"swarm.yaml"});
+  CHECK(made[0].changed == names{"swarm.yaml", "hosts.signed"});
   CHECK(made[2].first);
   CHECK(shop.text("ant/node.key") == key);
   CHECK(shop.text("ant/certificate.pem") == certificate);
@@ -173,4 +196,111 @@ TEST_CASE("what no host could start with is refused, and nothing is written") {
     CHECK(shop.problem(text).find(says) != std::string::npos);
   }
   CHECK_FALSE(fs::exists(shop.wishes.output));
+}
+
+TEST_CASE("provision signs a new list of hosts only when the members change") {
+  workshop shop;
+  std::vector<std::uint64_t> announced;
+  shop.wishes.on_new_list = [&](const auto& list) { announced.push_back(list.number); };
+  static_cast<void>(shop.must(far_hosts));
+  const auto first = shop.lists();
+  shop.wishes.renew = true;
+  static_cast<void>(shop.must(replaced(far_hosts, "10.0.0.1", "10.0.0.9")));
+  CHECK(shop.lists() == first);
+
+  static_cast<void>(shop.must(with_cat(far_hosts)));
+  static_cast<void>(shop.must(far_hosts));
+  fs::remove(shop.wishes.output / "bee/node.key");
+  CHECK(shop.problem(far_hosts).find("to give this host a new key") != std::string::npos);
+  CHECK(shop.lists().all.size() == 3);
+  fs::remove(shop.wishes.output / "bee/node.key.pub");
+  static_cast<void>(shop.must(far_hosts));
+  static_cast<void>(
+      shop.must(replaced(replaced(far_hosts, "nodes: 2", "nodes: 3"), "nodes: 4", "nodes: 5")));
+  const auto lists = shop.lists();
+  REQUIRE(announced == std::vector<std::uint64_t>{1, 2, 3, 4, 5});
+  CHECK(actors::extends(lists, first));
+  CHECK(lists.all[2].hosts == lists.all[0].hosts);
+  CHECK(lists.all[3].hosts[1].peer != lists.all[2].hosts[1].peer);
+  CHECK(shop.text("ant/hosts.signed") == shop.text("hosts.signed"));
+  CHECK(fs::exists(shop.wishes.output / "cat/node.key"));
+}
+
+TEST_CASE("a renamed swarm keeps its lists of hosts") {
+  const workshop shop;
+  static_cast<void>(shop.must(with_cat(far_hosts)));
+  static_cast<void>(shop.must(far_hosts));
+  const auto before = shop.lists();
+  static_cast<void>(shop.must(replaced(far_hosts, "{nodes: 4", "{name: other, nodes: 4")));
+  const auto after = actors::read_host_lists(shop.text("hosts.signed"), "other");
+  REQUIRE(after);
+  CHECK(*after == before);
+}
+
+TEST_CASE("only a removal or a new key can be forced") {
+  workshop shop;
+  const auto is_rejected = [&shop](const std::string& text) {
+    shop.wishes.danger_force_removal = true;
+    const bool rejected = shop.problem(text).starts_with("--danger-force-removal");
+    shop.wishes.danger_force_removal = false;
+    return rejected;
+  };
+  CHECK(is_rejected(far_hosts));
+  static_cast<void>(shop.must(far_hosts));
+  CHECK(is_rejected(far_hosts));
+  CHECK(is_rejected(with_cat(far_hosts)));
+  CHECK_FALSE(fs::exists(shop.wishes.output / "cat"));
+  static_cast<void>(shop.must(with_cat(far_hosts)));
+  CHECK_FALSE(shop.lists().latest().forced);
+  CHECK_FALSE(is_rejected(far_hosts));
+  fs::remove(shop.wishes.output / "bee/node.key");
+  fs::remove(shop.wishes.output / "bee/node.key.pub");
+  CHECK_FALSE(is_rejected(far_hosts));
+  static_cast<void>(shop.must(far_hosts));
+  const auto lists = shop.lists();
+  REQUIRE(lists.all.size() == 4);
+  CHECK(lists.all[2].forced);
+  CHECK(lists.all[3].forced);
+}
+
+TEST_CASE("the lists of hosts never begin again unless that is asked for") {
+  workshop shop;
+  static_cast<void>(shop.must(with_cat(far_hosts)));
+  static_cast<void>(shop.must(far_hosts));
+  const auto before = shop.lists();
+  std::string says;
+  SUBCASE("the key is lost") {
+    fs::remove(shop.wishes.output / "organiser.key");
+    says = "organiser.key is missing";
+  }
+  SUBCASE("the key is another") {
+    shop.folder.write("out/organiser.key", shop.text("ant/node.key"));
+    says = "is not the key that signed";
+  }
+  SUBCASE("the lists are lost") {
+    fs::remove(shop.wishes.output / "hosts.signed");
+    says = "hosts.signed is missing";
+  }
+  SUBCASE("the lists are cut") {
+    shop.folder.write("out/hosts.signed", shop.text("hosts.signed").substr(0, 200));
+    says = "incomplete or damaged";
+  }
+  CHECK(shop.problem(far_hosts).find(says) != std::string::npos);
+  shop.wishes.replace_keys = true;
+  static_cast<void>(shop.must(far_hosts));
+  CHECK(shop.lists().all.size() == 1);
+  CHECK(shop.lists().organiser != before.organiser);
+}
+
+TEST_CASE("the hosts of an output folder without signed lists become list 1") {
+  const workshop shop;
+  static_cast<void>(shop.must(far_hosts));
+  const auto first = shop.lists().latest();
+  shop.remove_signed_lists();
+  for (const auto& host : shop.must(far_hosts)) CHECK(host.changed == names{"hosts.signed"});
+  CHECK(shop.lists().all == std::vector{first});
+  shop.remove_signed_lists();
+  static_cast<void>(shop.must(with_cat(far_hosts)));
+  REQUIRE(shop.lists().all.size() == 2);
+  CHECK(shop.lists().all[0] == first);
 }

@@ -135,7 +135,8 @@ TEST_CASE("later calls remember the requests, and sign again only when they must
   CHECK(o.provisioned()[0].changed == file_names{"certificate.pem"});
   o.options.renew = false;
   o.options.replace_keys = true;
-  CHECK(o.provisioned()[0].changed == file_names{"certificate.pem", "authority.pem"});
+  CHECK(o.provisioned()[0].changed ==
+        file_names{"certificate.pem", "authority.pem", "hosts.signed"});
   CHECK(o.fits("ant", "ant", "10.0.0.9"));
   o.options.replace_keys = false;
   o.options.now += std::chrono::days(366);
@@ -152,7 +153,7 @@ TEST_CASE("a site's keys are replaced only after its stored request has been del
   o.check_rejects("has other keys than the request that was accepted");
   fs::remove(o.options.output / "ant" / stored_request_name);
   o.site("ant", "new");
-  CHECK(o.provisioned()[0].changed == file_names{"certificate.pem", "swarm.yaml"});
+  CHECK(o.provisioned()[0].changed == file_names{"certificate.pem", "swarm.yaml", "hosts.signed"});
   CHECK(o.fits("ant", "new", "10.0.0.1"));
 }
 
