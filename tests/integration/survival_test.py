@@ -4,6 +4,7 @@
 Usage: survival_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…
 """
 import contextlib
+import fcntl
 import json
 import os
 import pathlib
@@ -42,10 +43,10 @@ class Survival(cli_test.Cli):
                               **more)
 
     @contextlib.contextmanager
-    def endless(self, *words, before=(), **environment):
+    def endless(self, *words, before=(), stdout=subprocess.DEVNULL, **environment):
         process = subprocess.Popen(
             [*before, self.starling, "run", "small.yaml", *cli_test.ENDLESS, "--json", "out.json",
-             "--progress", "0", *words], cwd=self.folder, text=True, stdout=subprocess.DEVNULL,
+             "--progress", "0", *words], cwd=self.folder, text=True, stdout=stdout,
             stderr=subprocess.PIPE,
             env=cli_test.clean_environment(**environment))
         try:
@@ -82,6 +83,28 @@ class Signals(Survival):
                 self.assertEqual(process.returncode, 1)
             self.assertEqual(self.result()["stopped_by"], "interrupted")
             (self.folder / "out.json").unlink()
+
+    def test_an_advance_warning_ends_a_run_with_its_result(self):
+        for how in (signal.SIGUSR1, signal.SIGUSR2):
+            with self.endless("--exit-zero-on-stop") as process:
+                process.send_signal(how)
+                process.communicate(timeout=cli_test.SECONDS_MAX)
+                self.assertEqual(process.returncode, 0)
+            self.assertEqual(self.result()["stopped_by"], "interrupted")
+            (self.folder / "out.json").unlink()
+
+    def test_only_a_repeated_request_kills_a_run_that_is_writing(self):
+        for first, status in ((signal.SIGUSR1, 1), (signal.SIGTERM, -signal.SIGTERM)):
+            reading, writing = os.pipe()
+            os.write(writing, bytes(fcntl.fcntl(writing, fcntl.F_GETPIPE_SZ)))  # the summary waits
+            with open(reading, "rb") as summary, self.endless(stdout=writing) as process:
+                os.close(writing)
+                process.send_signal(first)
+                with self.assertRaises(subprocess.TimeoutExpired):
+                    process.wait(1.5)  # signals within a second count as one
+                process.send_signal(signal.SIGTERM)
+                summary.read()
+                self.assertEqual(process.wait(cli_test.SECONDS_MAX), status)
 
 
 class Launchers(Survival):
