@@ -2,6 +2,7 @@
 
 #include <exception>
 
+#include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/node/member_actor.hpp"
 #include "actors/core/reports/split_run.hpp"
 #include "actors/core/spawn/actor_counts_driver.hpp"
@@ -28,6 +29,11 @@ void extend_heap_before(std::uint32_t member) {
 actor_kind kind_of_member(const plan& run, node_id id) {
   if (run.program || run.split) return actor_kind::program_part;
   return id.value < run.graph->nodes() ? actor_kind::node : actor_kind::aggregator;
+}
+
+/// The signal that stops a run also ends its external programs, and that is no crash.
+bool ends_with_run(const plan& run) {
+  return run.external && run.external->is_stopped();
 }
 
 }  // namespace
@@ -111,6 +117,7 @@ member_handle supervisor_actor::spawn_member(node_id id, std::size_t incarnation
   monitor(handle);
   return handle;
 } catch (const std::exception& e) {
+  if (ends_with_run(*wires_->shared)) return {};
   if (wires_->conspiracy) send(wires_->conspiracy, member_lost{id});
   send(wires_->monitor, member_gone{id, optimizers::failure_text(e)});
   return {};
@@ -118,6 +125,7 @@ member_handle supervisor_actor::spawn_member(node_id id, std::size_t incarnation
 
 void supervisor_actor::crashed(const caf::down_msg& what) {
   if (!what.reason || what.reason == caf::exit_reason::user_shutdown) return;
+  if (ends_with_run(*wires_->shared)) return;
   const auto members = static_cast<std::uint32_t>(wires_->shared->graph->members());
   for (std::uint32_t i = 0; i < members; ++i) {
     const node_id id{i};

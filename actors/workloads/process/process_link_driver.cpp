@@ -149,7 +149,11 @@ std::size_t process_link::read_some(std::span<char> into) {
     wait_for(from(), POLLIN);
   }
   std::cerr << take_log() << std::flush;
-  throw no_answer(no_answer::reason::ended, how_.name + " has ended before it answered");
+  no_answer silence(no_answer::reason::ended, how_.name + " has ended before it answered");
+  // A process closes its streams just before it has a status.
+  for (int tries = 0; tries < 50 && !program_->ended(); ++tries) ::poll(nullptr, 0, 2);
+  silence.exit_status = program_->ended();
+  throw silence;
 }
 
 void process_link::read_exactly(std::span<std::byte> into) {

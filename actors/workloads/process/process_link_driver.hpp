@@ -10,17 +10,20 @@
 
 #include <nlohmann/json.hpp>
 
+#include "actors/core/external/program_ending_driver.hpp"
 #include "actors/system/child_driver.hpp"
 #include "messages/types/tensor.hpp"
 
 namespace starling::actors {
 
 /// Why a program has not answered.
-class no_answer : public std::runtime_error {
+class no_answer : public program_error {
  public:
   enum class reason : unsigned char { ended, timed_out, cancelled };
 
-  no_answer(reason cause, const std::string& text) : std::runtime_error(text), why(cause) {}
+  no_answer(reason cause, const std::string& text) : program_error(text), why(cause) {
+    has_ended = cause == reason::ended;
+  }
   reason why;
 };
 

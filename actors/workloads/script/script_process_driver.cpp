@@ -197,6 +197,9 @@ void script_process::refuse(const std::string& expected) {
 }
 
 void script_process::fail(const script_failure& why) {
+  if (group_->interrupt != nullptr &&
+      await_stop([this] { return group_->is_cancelled(); }, link_->program().ended()))
+    throw no_answer(no_answer::reason::cancelled, "the run has ended");
   failure_ = why;
   group_->fail(why);
   throw script_failure(why);
