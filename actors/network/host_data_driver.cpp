@@ -14,6 +14,7 @@
 #include "actors/core/topology/edge_limit.hpp"
 #include "actors/network/host/exchange_driver.hpp"
 #include "actors/network/host/guests/seat.hpp"
+#include "actors/network/membership/host_lists.hpp"
 #include "actors/privacy/private_data.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "aggregation/robust/claim_bounds.hpp"
@@ -34,9 +35,27 @@ namespace {
 using messages::failure;
 using messages::result;
 
+/// The hosts that the notices are of: the run may have begun under an earlier list.
+std::vector<listed_host> authors_of(const messages::notices& said, const plan& run) {
+  auto hosts = listed_hosts(run.options.hosts.list);
+  const auto is_listed = [&](const messages::notice& one) {
+    const auto key = std::bit_cast<messages::verification_key>(one.key);
+    return one.host < hosts.size() &&
+           messages::to_hex(messages::peer_id_of(key).value) == hosts[one.host].peer;
+  };
+  for (auto i = run.lists ? run.lists->all.size() : 0;
+       i > 0 && !std::ranges::all_of(said.all, is_listed); --i)
+    hosts = run.lists->all[i - 1].hosts;
+  for (const auto& one : said.all) {  // a checkpoint may have outlived the lists
+    if (one.host >= hosts.size())
+      hosts.resize(one.host + 1, {.name = "of an earlier list", .peer = {}, .gateway = {}});
+  }
+  return hosts;
+}
+
 /// What each host has told, by its name.
 result<std::vector<optimizers::member_schema>, std::string> read_notices(
-    const messages::notices& said, const std::vector<host_options>& hosts) {
+    const messages::notices& said, const std::vector<listed_host>& hosts) {
   std::vector<optimizers::member_schema> out;
   for (const auto& one : said.all) {
     auto schema = optimizers::schema_from_msgpack(one.content);
@@ -198,6 +217,7 @@ std::optional<no_host_data> compare_readers(const plan& run, const messages::not
   if (common == nullptr) return std::nullopt;
   const auto& hosts = run.options.hosts.list;
   const bool is_chosen = common->reader != reader_version::unspecified;
+  if (authors_of(said, run) != listed_hosts(hosts)) return std::nullopt;
   for (const auto& told : said.all) {
     const auto theirs = reader_of_host(run, told);
     if (told.host == run.home->here() || theirs == or_latest(common->reader) ||
@@ -238,7 +258,7 @@ result<host_data, no_host_data> compare_declared_data(const std::shared_ptr<cons
   if (!said) return failure{no_host_data{said.error(), true}};
   for (const auto& notice : (*said)->all) {
     if (notice.content.empty() || notice.content == declared) continue;
-    return failure{no_host_data{"host " + hosts[notice.host].name +
+    return failure{no_host_data{"host " + authors_of(**said, *shared)[notice.host].name +
                                 " has other inputs or classes, or does not train privately: all "
                                 "need the same privacy.columns and privacy.classes"}};
   }
@@ -288,7 +308,7 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
                                               : std::vector<std::uint8_t>();
   auto said = exchange_notices(shared, settings, std::move(told), interrupt);
   if (!said) return failure{no_host_data{said.error(), true}};
-  auto members = read_notices(**said, hosts);
+  auto members = read_notices(**said, authors_of(**said, *shared));
   if (!members) return failure{no_host_data{members.error()}};
   std::vector<std::string> remarks;
   if (auto wrong = compare_readers(*shared, **said, own, remarks)) return failure{*wrong};

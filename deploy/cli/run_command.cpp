@@ -11,6 +11,7 @@
 
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
+#include <mutex>
 
 #include "actors/system/output_place_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
@@ -148,9 +149,33 @@ void add_supervision_flags(CLI::App& command, run_arguments& a) {
       ->type_name("WORD");
 }
 
-}  // namespace
+/// What a host that stops for a new list leaves to its next start.
+struct list_change {
+  std::mutex mutex;
+  std::optional<std::vector<std::string>> absent;  ///< None: there is no new list.
+};
 
-int run(const run_arguments& a) {
+void watch_host_list(const run_arguments& a, const auto& overrides,
+                     const std::shared_ptr<list_change>& change, host_flags& host) {
+  host.expects_restart = expects_restart;
+  if (a.file == "-") return;
+  host.read_swarm = [file = a.file, overrides]() -> std::optional<swarm_options> {
+    auto read = read_swarm_file(file, overrides);
+    if (!read) return std::nullopt;
+    adopt_host_mapping(file, read->options);
+    return std::move(read->options);
+  };
+  host.on_new_list = [change](std::vector<std::string> absent) {
+    const std::scoped_lock lock(change->mutex);
+    change->absent = std::move(absent);
+  };
+}
+
+/// Returns the exit status; none if the host is to start again, with `a` and `so_far` as they are
+/// then.
+std::optional<int> run_with_present_list(run_arguments& a,
+                                         std::shared_ptr<const run_result>& so_far) {
+  const auto change = std::make_shared<list_change>();
   if (a.host) set_log_context("", a.host->name, 0);
   auto overrides = collect_overrides(a.overrides);
   if (overrides) overrides = with_script_flags(a.script, a.file, *overrides);
@@ -180,7 +205,9 @@ int run(const run_arguments& a) {
   std::optional<whole_run> all;
   try {
     auto wishes = wishes_of(a);
+    if (wishes.host) watch_host_list(a, *overrides, change, *wishes.host);
     wishes.restart_if_changed = a.restart_if_changed;
+    wishes.before_list_change = so_far;
     wishes.checkpoints = a.checkpoints;
     if (emits_events()) wishes.on_event = emit_event;
     if (a.signing_key) wishes.signing_key = *a.signing_key;
@@ -197,8 +224,33 @@ int run(const run_arguments& a) {
   const auto& input = train(a, file->options, *all, others.get());
   const auto unwritten = all->write_reputations();
   if (!unwritten.empty()) refuse(unwritten, {run_cause::write_failed});
+  if (change->absent && !input.result.succeeded() && !asked_to_end()) {
+    const auto next = read_swarm_file(a.file, *overrides);
+    if (next &&
+        std::ranges::count(next->options.hosts.list, a.host->name, &host_options::name) == 0) {
+      log_line("this host has been removed from the list of hosts");
+    } else {
+      log_line("the new list of hosts takes effect after round " +
+               std::to_string(input.result.rounds));
+      if (const auto written = all->write_report(); !written)
+        refuse(written.error(), {run_cause::write_failed});
+      a.host->absent = *std::move(change->absent);
+      so_far = std::make_shared<const run_result>(input.result);
+      a.resume.reset();  // `checkpoint.automatic` finds the latest
+      return std::nullopt;
+    }
+  }
   const int status = finish(a, *all, input);
   return unwritten.empty() ? status : exit_failed;
+}
+
+}  // namespace
+
+int run(const run_arguments& a) {
+  std::shared_ptr<const run_result> so_far;
+  for (auto arguments = a;;) {
+    if (const auto status = run_with_present_list(arguments, so_far)) return *status;
+  }
 }
 
 void add_run_flags(CLI::App& command, run_arguments& a) {
@@ -263,7 +315,8 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
   add_log_flag(command);
   add_page_flags(command, a.page);
   command.footer(
-      "Ctrl-C, SIGTERM or closing the terminal stops the run, writes the results so far and exits "
+      "Ctrl-C, SIGTERM, SIGUSR1, SIGUSR2 or closing the terminal stops the run, writes the results "
+      "so far and exits "
       "with status 1. Another signal at least one second later terminates the program "
       "immediately.\n"
       "Options take precedence over environment variables such as `STARLING_ROUNDS_MAX=20`, which "

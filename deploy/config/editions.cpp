@@ -40,6 +40,36 @@ bool is_large_plain_star(const swarm_options& o, swarm_use use) {
          std::ranges::all_of(o.hosts.list, is_plain);
 }
 
+bool may_save_by_itself(const swarm_options& o, swarm_use use) {
+  const auto& c = o.checkpoint;
+  const bool is_sealed = !c.key.empty() || !c.passphrase.empty() || o.compliance.encrypt;
+  return has_rounds_between_hosts(o, use) && (is_sealed || !o.privacy.protects_members());
+}
+
+bool is_large_plain_swarm(const swarm_options& o, swarm_use use) {
+  constexpr std::size_t fully_connected_max = 16;
+  const auto is_plain = [](const host_options& host) {
+    return !host.is_seat() && host.membership.empty() && host.gateway.empty() && host.nodes > 0;
+  };
+  return has_rounds_between_hosts(o, use) && o.hosts.list.size() > fully_connected_max &&
+         !o.own.contains("topology") && !use.own_topology && o.hosts.needs_majority() &&
+         o.hosts.peers_max == 0 && o.population.move.empty() &&
+         std::ranges::all_of(o.hosts.list, is_plain);
+}
+
+bool is_large_gossip(const swarm_options& o, swarm_use use) {
+  const auto* gossip = std::get_if<topology::gossip>(&o.topology);
+  return gossip != nullptr && !gossip->pull && !gossip->adaptive && gossip->fanout <= 6 &&
+         is_large_plain_swarm(o, use);
+}
+
+bool has_few_neighbours(const swarm_options& o, swarm_use use) {
+  const auto* gossip = std::get_if<topology::gossip>(&o.topology);
+  return is_large_plain_swarm(o, use) &&
+         (gossip != nullptr ? gossip->neighbours > 0
+                            : std::holds_alternative<topology::ring>(o.topology));
+}
+
 /// Decided by the options alone, because a host without clients must come to the same value.
 bool may_have_running_statistics(const swarm_options& o) {
   if (const auto* network = std::get_if<model::network>(&o.model)) {
@@ -79,6 +109,14 @@ constexpr std::array edition_entries{
     edition_entry{2, "hosts.prefer_swarm_model", "true", hosts_agree_on_model,
                   "Between hosts that agree on a model"},
     edition_entry{2, "hosts.return_within", "24h", has_rounds_between_hosts, "Between hosts"},
+    edition_entry{2, "hosts.continue_with", "majority", has_rounds_between_hosts, "Between hosts"},
+    edition_entry{2, "checkpoint.automatic", "true", may_save_by_itself,
+                  "Between hosts; with member-level privacy only if checkpoints are sealed"},
+    edition_entry{2, "topology.neighbours", "10", is_large_gossip,
+                  "In push gossip with a fanout of up to 6 on more than 16 hosts that all have "
+                  "nodes, without guests, a membership, `hosts.peers_max` or `population.move`"},
+    edition_entry{2, "hosts.sparse", "true", has_few_neighbours,
+                  "On such hosts, in a ring or in gossip with `topology.neighbours`"},
     edition_entry{2, "hosts.through_root", "true", is_large_plain_star,
                   "In a star of more than 32 hosts, without backup roots, guests, gateways, a "
                   "membership or `population.move`"},

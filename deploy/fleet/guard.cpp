@@ -213,7 +213,8 @@ std::vector<std::string> node_command(const fleet& f, const fleet_host& host,
     add({"--certificate", "certificate.pem", "--tls-key", "tls.key.pem", "--ca", "authority.pem"});
   }
   if (!host.metrics.empty()) add({"--metrics", host.metrics});
-  if (f.swarm.checkpoint.every > 0) add({"--set", "checkpoint.path=checkpoint"});
+  if (f.swarm.checkpoint.every > 0 || f.swarm.checkpoint.automatic)
+    add({"--set", "checkpoint.path=checkpoint"});
   return words;
 }
 

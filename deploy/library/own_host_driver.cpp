@@ -20,13 +20,16 @@
 #include "actors/network/host/settings/host_counters.hpp"
 #include "actors/network/host/wire/address.hpp"
 #include "actors/network/host/wire/admission.hpp"
+#include "actors/network/membership/host_quorum.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/host_list_files_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "messages/codec/decode.hpp"
 #include "messages/codec/encode.hpp"
 #include "messages/types/blake3.hpp"
 #include "optimizers/core/data/load.hpp"
@@ -210,12 +213,26 @@ actors::news_callback news_of_hosts(const news_listener& on_news) {
 }
 
 /// Returns what is wrong with the gateways, or nothing.
-std::string connect_leaves(actors::plan& run) try {
+std::string connect_leaves(actors::plan& run, const host_flags& flags) try {
   auto why = actors::refuse_leaves(run.options, *run.home, *run.graph);
   if (run.options.hosts.through_root) run.home = run.home->through_root(run.options.hosts.list);
+  if (run.options.hosts.sparse && !flags.connects_to_all) run.home = run.home->sparse(*run.graph);
   return why;
 } catch (const std::invalid_argument& error) {
   return error.what();
+}
+
+/// Returns what is wrong with the signed lists, or nothing.
+std::string read_lists(const host_flags& flags, actors::plan& run) {
+  auto lists = own_host_lists(flags, run.options);
+  if (!lists) return lists.error();
+  run.lists = *std::move(lists);
+  if (!run.lists) return {};
+  run.list_run_before = list_run_before(flags, *run.lists);
+  if (run.list_run_before <= run.lists->latest().number) return {};
+  return "it is list " + std::to_string(run.lists->latest().number) +
+         ", and this host has run list " + std::to_string(run.list_run_before) +
+         "; copy the latest swarm.yaml and hosts.signed here";
 }
 
 void bind_settings(const host_flags& flags, const actors::plan& run, actors::host_settings& into) {
@@ -225,6 +242,7 @@ void bind_settings(const host_flags& flags, const actors::plan& run, actors::hos
   };
   auto& binding = into.binding.emplace(binding_settings(run.options));
   actors::add_radius_setting(run.options.aggregation, binding);
+  if (run.lists) binding[actors::host_list_setting] = actors::label_of(run.lists->latest());
   if (run.reinforcement)
     binding["the environment"] = run.environment_description + run.environment_keys;
   if (!flags.invitation.empty()) return;  // a guest takes the model as it finds it
@@ -241,6 +259,9 @@ std::shared_ptr<actors::host_settings> settings_from_flags(const host_flags& fla
   settings->shared_inputs = flags.shared_inputs;
   settings->shared_classes = flags.shared_classes;
   settings->said = flags.said;
+  settings->expects_restart = flags.expects_restart;
+  if (auto agreed = messages::decode<messages::notices>(flags.notices); agreed && agreed->settled)
+    settings->notices = std::make_shared<const messages::notices>(*std::move(agreed));
   return settings;
 }
 
@@ -298,7 +319,10 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
     constexpr std::array by_file = {"--certificate", "--tls-key", "--ca"};
     return flag_error(by_file[static_cast<std::size_t>(wrong->which)], std::move(wrong->why));
   }
-  if (auto why = connect_leaves(run); !why.empty()) return file_key("hosts.list", std::move(why));
+  if (auto why = connect_leaves(run, flags); !why.empty())
+    return file_key("hosts.list", std::move(why));
+  if (auto why = read_lists(flags, run); !why.empty())
+    return file_key("hosts.list", std::move(why));
   run.between_hosts = counters_by_host(run);
   if (settings->tls())  // a guest's certificate is meant to end with its ticket
     note_expiry(settings->certificate, *run.between_hosts,
@@ -318,6 +342,8 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
 void agreed_host::move_into(actors::plan& run) const {
   run.home = run.options.hosts.through_root ? home->through_root(run.options.hosts.list) : home;
   run.between_hosts = between_hosts;
+  run.lists = lists;
+  run.list_run_before = list_run_before;
 }
 
 messages::result<agreed_host, host_error> agree_as_host(
@@ -361,6 +387,8 @@ messages::result<agreed_host, host_error> meet_as_host(
   agreed_host out;
   out.home = place.home;
   out.between_hosts = place.between_hosts;
+  out.lists = place.lists;
+  out.list_run_before = place.list_run_before;
   const auto shared = std::make_shared<const actors::plan>(std::move(place));
   auto notices = exchange(shared, **settings);
   if (!notices) return messages::failure{notices.error()};
@@ -368,7 +396,7 @@ messages::result<agreed_host, host_error> meet_as_host(
 
   auto told = std::make_shared<actors::host_settings>(**settings);
   told->notices = *std::move(notices);
-  for (std::size_t i = 0; i < options.hosts.list.size(); ++i) {
+  for (std::size_t i = 0; i < options.hosts.list.size() && flags.notices.empty(); ++i) {
     const bool heard = std::ranges::count(told->notices->all, i, &messages::notice::host) > 0;
     if (options.hosts.list[i].is_site() && !heard) told->absent.push_back(i);
   }

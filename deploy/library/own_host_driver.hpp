@@ -37,6 +37,9 @@ struct agreed_host {
   std::shared_ptr<actors::host_counters> between_hosts;
 
   void move_into(actors::plan& run) const;
+
+  std::shared_ptr<const actors::host_lists> lists{};
+  std::uint64_t list_run_before = 0;
 };
 
 /// Exchanges notices with the other hosts, and returns them.

@@ -81,6 +81,15 @@ struct host_flags {
   /// The run sets these to its model's names if it resumes what began without `smallest_cell`.
   std::vector<std::string> shared_inputs{};
   std::vector<std::string> shared_classes{};
+  /// Whether the stop that was asked for is to be followed by a start; empty: never.
+  std::function<bool()> expects_restart{};
+  /// Returns this host's swarm as its file has it now. Empty: no new list is taken up in a run.
+  std::function<std::optional<swarm_options>()> read_swarm{};
+  /// The run is interrupted for a new list, and is to start again without waiting for these hosts.
+  std::function<void(std::vector<std::string> absent)> on_new_list{};
+  /// The run sets it to the agreed descriptions of the data that its checkpoint has, in msgpack.
+  std::vector<std::byte> notices{};
+  bool connects_to_all = false;  ///< Despite `hosts.sparse`.
 };
 
 /// What is asked of a run beside its figures.
@@ -108,6 +117,8 @@ struct run_wishes {
   /// Gets the news too. On any thread. An exception of the run is no event: see `ending_event`.
   std::function<void(const run_event&)> on_event{};
   checkpoint_pace checkpoints = checkpoint_pace::blocking;
+  /// What this process has done before a new list of hosts; its rounds and totals are added.
+  std::shared_ptr<const run_result> before_list_change{};
 
   /// To `on_news`; without it, warnings go to stderr. An empty text is no news.
   void tell(run_news::kind what, const std::string& text, attribution why = {}) const;

@@ -46,6 +46,7 @@ agreed_start exchange_start(const swarm_options& options, host_flags host, actor
     throw std::invalid_argument("the initial parameters have " + std::to_string(own.size()) +
                                 " bytes (accepted: at most 2 GiB)");
   }
+  host.connects_to_all = true;
   host.evidence.clear();  // the run claims this folder
   const auto run = std::make_shared<actors::plan>(actors::plan_without_data(options));
   // A host that is already running must find its own rule here.

@@ -128,6 +128,20 @@ swarm_options with_edition(swarm_options options, const actors::plug_ins& own) {
   return options;
 }
 
+void add_earlier_rounds(const run_result& earlier, run_result& into) {
+  const auto first = into.per_round.empty() ? UINT64_MAX : into.per_round.front().round;
+  const auto end = std::ranges::lower_bound(earlier.per_round, first, {}, &round_report::round);
+  into.per_round.insert(into.per_round.begin(), earlier.per_round.begin(), end);
+  into.rounds = std::max(into.rounds, earlier.rounds);
+  into.samples += earlier.samples;
+  into.bytes_sent += earlier.bytes_sent;
+  into.seconds += earlier.seconds;
+  for (const auto& text : earlier.warnings) {
+    if (std::ranges::count(into.warnings, text) > 0) continue;
+    into.warnings.push_back(attributed(into.causes, attribution_in(earlier.causes, text), text));
+  }
+}
+
 /// The options with what `--start-from` brings along.
 swarm_options with_start(swarm_options options, const actors::plug_ins& own,
                          const run_wishes& wishes) {
@@ -384,6 +398,8 @@ const report_input& whole_run::run(actors::run_settings settings) {
     };
   }
   settings.on_result = [&](run_result& result) {
+    mark_finished(result);
+    if (const auto& earlier = wishes_.before_list_change) add_earlier_rounds(*earlier, result);
     complete(std::move(result), external != nullptr);
   };
   actors::run_in_process(std::move(ready_.run), settings);
@@ -397,6 +413,7 @@ void whole_run::complete(run_result outcome, bool external) {
   result = std::move(outcome);
   labels_.describe(result);
   add_rejected_hosts(result);
+
   for (const auto& service : services_) service->finish(result);
   if (result.program) {
     for (const auto& warning : modules().present_program(input_))
@@ -451,7 +468,7 @@ void whole_run::complete(run_result outcome, bool external) {
     if (wishes_.report)
       tell(run_news::kind::remark, "commands that are given the run folder use the swarm's model");
   } else if (wishes_.report && options_.hosts.prefer_swarm_model.value_or(false) && !agreed &&
-             !result.model_scope.empty()) {
+             !result.model_scope.empty() && result.stopped_by != stop_reason::interrupted) {
     tell(run_news::kind::remark,
          "the hosts have agreed on no model, so the run folder has only this host's");
   }

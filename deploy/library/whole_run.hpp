@@ -94,6 +94,9 @@ class whole_run {
   void identify_run();
   void add_rejected_hosts(run_result& result);
   void keep_newer_checkpoint() const;
+  /// With `checkpoint.automatic`: resumes from `checkpoint.path` if that run is unfinished.
+  void find_own_checkpoint();
+  void mark_finished(const run_result& result) const;
   void read_reputations();
   /// After this `input_` must not change: the audit log has the hashes of its files.
   void complete(run_result outcome, bool external);

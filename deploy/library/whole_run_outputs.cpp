@@ -38,7 +38,7 @@ void reject_outputs_over_inputs(const swarm_options& options, const run_wishes& 
   };
   // A run may replace the checkpoint that it resumes from.
   std::erase_if(inputs, [](const auto& one) { return one.named_by == "checkpoint.path"; });
-  if (options.checkpoint.every > 0) reject("checkpoint.path", options.checkpoint.path);
+  if (options.checkpoint.enabled()) reject("checkpoint.path", options.checkpoint.path);
   inputs.insert(inputs.end(), {{"checkpoint.path", options.checkpoint.path},
                                {"--resume", wishes.resume.value_or("")}});
   reject("--json", json);

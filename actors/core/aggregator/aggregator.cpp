@@ -62,16 +62,30 @@ aggregator::aggregator(node_id id, std::shared_ptr<const plan> shared)
 }
 
 void aggregator::start(time_point now, effects& out) {
-  if (plan_->has_backup_roots() && plan_->home->moves_with_root(id_)) return take_over(out);
+  if (plan_->has_backup_roots() && plan_->home->moves_with_root(id_)) return take_over(now, out);
   if (plan_->resumed) resume();
   if (parent_) return;
   if (plan_->buckets) model_ = origin();  // masks are bound to it, so even round 1 names it
-  const round_number first{plan_->rounds_before() + 1};
+  number_ = {plan_->rounds_before()};
+  begin_without_replica(now, out);
+}
+
+void aggregator::begin_first_round(time_point now, effects& out) {
+  if (term_) return begin_term(out);
+  const round_number first{std::exchange(number_, {}).value + 1};
+  if (first.value > plan_->last_round()) number_ = {plan_->last_round()};
   if (plan_->options.rounds.fedbuff) buffer_.publish(first, origin());
   begin(first, now, out);
 }
 
 void aggregator::hear(const messages::letter& what, time_point now, effects& out) {
+  if (const auto* answer = std::get_if<messages::model_snapshot>(&what.what);
+      answer != nullptr && !parent_ && fetches_model()) {
+    if (!fetch_) return;  // enough others have answered before
+    fetch_->hear(what.from, *answer);
+    return continue_fetch(now, out);
+  }
+  if (fetch_) return;  // the children are called again
   if (buckets_ && hear_buckets(what, now, out)) return;
   if (const auto* update = std::get_if<messages::model_update>(&what.what)) {
     if (plan_->roster().observes(what.from)) {
@@ -134,6 +148,8 @@ void aggregator::hear_order(const messages::start_round& order, time_point now, 
 }
 
 void aggregator::wake(time_point now, effects& out) {
+  if (fetch_) return continue_fetch(now, out);
+  if (plan_->home) follow_moves(now, out);
   if (ready_ && (!term_ || number_.value < term_->opens_until)) {
     ready_ = false;
     begin(round_number{number_.value + 1}, now, out);
@@ -143,6 +159,7 @@ void aggregator::wake(time_point now, effects& out) {
 }
 
 std::optional<time_point> aggregator::next_deadline() const {
+  if (fetch_) return fetch_->next_deadline();
   if (!collecting_) return std::nullopt;
   if (buckets_) return messages::earlier(buckets_->next_deadline(), held_until_);
   if (pulling()) return announced_->pull->next_deadline();
@@ -164,6 +181,7 @@ void aggregator::begin(round_number r, time_point now, effects& out) {
   announced_.reset();
   unsettled_.clear();
   heard_at_ = now;
+  was_held_ = false;
   // Who has answered the round before lacks its fragment alone.
   const auto news = before.value + 1 == r.value ? plan_->fragments().of(model_, before) : model_;
   for (node_id child : plan_->roster().any_move() ? children_ : working) {
@@ -236,7 +254,9 @@ void aggregator::progress(time_point now, effects& out) {
 
 void aggregator::note_presence(time_point now) {
   round_.require(jury_.required_sender(round_.number()));
-  round_.note(jury_.count_absent(round_), plan_->presence && plan_->presence->held(), now);
+  const auto absent = jury_.count_absent(round_);
+  const bool has_nobody = !parent_ && absent == round_.senders() && plan_->heals();
+  round_.note(absent, has_nobody || (plan_->presence && plan_->presence->held()), now);
 }
 
 void aggregator::close(effects& out) {
@@ -245,7 +265,10 @@ void aggregator::close(effects& out) {
   collecting_ = false;
   jury_.note(refused_, round_);
   const auto heard = round_.take();
-  if (heard.empty() && round_.spoilt() == 0) return;
+  if (heard.empty() && round_.spoilt() == 0) {
+    if (parent_ && plan_->heals()) fail("the hosts of all its children are gone", out);
+    return;
+  }
   std::vector<node_id> senders;
   senders.reserve(heard.size());
   for (const auto& c : heard) senders.push_back(c.sender);
@@ -274,7 +297,7 @@ void aggregator::conclude(jury::verdict decided, std::vector<node_id> senders, e
 /// The round fails, the model stays; too many in a row, and the run is lost. A parent is told
 /// nothing, in so many words: it would wait for this branch otherwise.
 void aggregator::fail(std::string why, effects& out) {
-  if (!parent_ && ++failed_in_a_row_ >= plan_->options.rounds.deadlines_missed_max) {
+  if (!parent_ && !was_held_ && ++failed_in_a_row_ >= plan_->options.rounds.deadlines_missed_max) {
     return lose_quorum(out, std::move(why));
   }
   publish({parent_ ? messages::tensor() : model_, {}}, 0, out, std::move(why));
@@ -340,6 +363,7 @@ void aggregator::report(std::size_t accepted, double score, effects& out, std::s
   r.held_for_liars = held_for_liars_;
   r.failure = std::move(failure);
   r.senders = buckets_ ? answered_ : jury_.take_senders();
+  r.trained_in = jury_.take_trained_in();
   r.missing = jury_.spared_last().take();
   save_into(r);
   if (!parent_ && plan_->evaluated(number_) && !model_.empty()) {

@@ -11,6 +11,7 @@
 #include "actors/core/aggregator/downlink.hpp"
 #include "actors/core/aggregator/update_buffer.hpp"
 #include "actors/core/checkpoint/root_state.hpp"
+#include "actors/core/healing/state_fetch.hpp"
 #include "actors/core/jury/jury.hpp"
 #include "actors/core/plan/mask_stages.hpp"
 #include "actors/core/plan/plan.hpp"
@@ -151,12 +152,23 @@ class aggregator {
   void wake_buckets(messages::time_point now, effects& out);
   void serve_buckets(std::vector<bucket_request> requests, messages::time_point now, effects& out);
   void close_buckets(effects& out);
+  // Hosts that are lost and return: aggregator_healing.cpp.
+  [[nodiscard]] bool fetches_model() const { return root_fetches_model(*plan_); }
+  void begin_without_replica(messages::time_point now, effects& out);
+  void begin_fetch(messages::round_number first, messages::time_point now, effects& out);
+  void continue_fetch(messages::time_point now, effects& out);
+  void follow_moves(messages::time_point now, effects& out);
+  void begin_first_round(messages::time_point now, effects& out);
+
   // Checkpoints: aggregator_checkpoint.cpp.
   void exchange_extras(archive& a);
   void save_into(member_report& report);
-  void resume();
+  /// Returns the round in which it had saved.
+  messages::round_number resume();
   /// With backup roots, in place of `start`.
-  void take_over(effects& out);
+  void take_over(messages::time_point now, effects& out);
+  /// Offers the state after `number_` to the backups; the next round begins once they have it.
+  void begin_term(effects& out);
   void replicate_into(member_report& report);
   [[nodiscard]] std::size_t dimension() const;
   [[nodiscard]] const messages::tensor& origin() const;
@@ -190,6 +202,10 @@ class aggregator {
   std::optional<messages::time_point> held_until_;  ///< While finished sums wait for hosts.
   /// By size and sender, the updates of a round whose right size is not known yet.
   std::map<std::size_t, std::map<messages::node_id, messages::model_update>> unsettled_;
+  std::unique_ptr<state_fetch> fetch_;  ///< Of a root, before its first round.
+  std::uint64_t moves_seen_ = 0;
+  bool has_fetched_ = false;
+  bool was_held_ = false;  ///< In this secure round. Its failure is then none of the rule.
   std::shared_ptr<const root_term> term_;  ///< Null unless it has moved with an elected root.
 };
 

@@ -28,6 +28,7 @@ bool aggregator::hear_buckets(const messages::letter& what, messages::time_point
 }
 
 void aggregator::wake_buckets(messages::time_point now, effects& out) {
+  if (plan_->heals() && plan_->presence->held()) was_held_ = true;
   std::vector<bucket_request> requests;
   buckets_->wake(now, requests);
   serve_buckets(std::move(requests), now, out);

@@ -40,7 +40,9 @@ messages::tensor model_in_root_state(const std::vector<std::byte>& state) {
 /// The root closes the rounds, so it is never behind.
 void aggregator::save_into(member_report& report) {
   replicate_into(report);
-  if (!(parent_ ? saves_after(*plan_, number_) : plan_->checkpointed(number_))) return;
+  if (!(parent_ ? saves_after(*plan_, number_)
+                : plan_->checkpointed(number_) || plan_->keeps_every_round()))
+    return;
   if (!parent_) report.state = root_state_of(model_);
   report.memory = jury_.memory();
   report.extras =
@@ -54,17 +56,29 @@ void aggregator::replicate_into(member_report& report) {
 }
 
 /// The root begins a round only once the hosts have agreed on the state that it starts from.
-void aggregator::take_over(effects& out) {
+void aggregator::take_over(messages::time_point now, effects& out) {
   if (!term_) return;
   const auto& from = term_->from;
-  if (!from && plan_->resumed) resume();
+  // A backup's checkpoint has no state of the root, or one from a term of its own long ago.
+  const auto* saved = from ? nullptr : plan_->resumed.get();
+  const bool resumes = saved != nullptr && (parent_ || !saved->fallback_model.empty() ||
+                                            !saved->states.at(id_.value).empty());
+  const auto saved_in = resumes ? resume() : messages::round_number{};
   if (from && from->memories.contains(id_))
     jury_.recall(from->memories.at(id_).second, from->memories.at(id_).first);
   if (parent_ || (from && from->stopped_by)) return;
   if (from) model_ = from->model;
   if (from || plan_->buckets) model_ = origin();
   if (downlink_) downlink_->replace(origin());
-  number_ = {from ? from->round : plan_->rounds_before()};
+  if (from) {
+    number_ = {from->round};
+    return begin_term(out);
+  }
+  number_ = saved_in;
+  begin_without_replica(now, out);
+}
+
+void aggregator::begin_term(effects& out) {
   ready_ = true;
   auto& report = out.reports.emplace_back();
   report.member = id_;
@@ -73,7 +87,7 @@ void aggregator::take_over(effects& out) {
   replicate_into(report);
 }
 
-void aggregator::resume() {
+messages::round_number aggregator::resume() {
   const checkpoint& from = *plan_->resumed;
   const auto head = read_extras(*plan_, id_, [this](archive& a) { exchange_extras(a); });
   if (!from.memories.empty() && !from.memories[id_.value].empty()) {
@@ -84,6 +98,7 @@ void aggregator::resume() {
                                          : from.fallback_model;
   }
   if (downlink_) downlink_->replace(origin());  // no effect if the checkpoint has the downlink
+  return head.saved_in;
 }
 
 /// A checkpoint of a version without downlinks ends after the buffer.

@@ -51,7 +51,12 @@ bool note_has_changed(const plan& run, const std::string& name) {
 void continue_from_model(plan& run, const std::string& change, run_cause cause) {
   check_rounds_left(run);
   const auto& from = *run.resumed;
-  const auto last = progress_of(from).value_or(saved_progress{}).best_point;
+  auto last = progress_of(from).value_or(saved_progress{}).best_point;
+  if (run.has_variate && 2 * last.model.size() == run.initial.size()) {
+    auto with_fresh_variate = run.initial;
+    std::ranges::copy(last.model.values(), with_fresh_variate.mutate().begin());
+    last.model = std::move(with_fresh_variate);
+  }
   if (last.model.empty() || run.best_wins() ||
       (run.dimension != 0 && last.model.size() != run.dimension)) {
     reject_checkpoint(
@@ -109,7 +114,7 @@ void restore_attack(plan& run) {
 
 void record_data(plan& run, const optimizers::dataset& train) {
   const auto& o = run.options;
-  if (o.checkpoint.every == 0 && !run.resumed) return;
+  if (!o.checkpoint.enabled() && !run.resumed) return;
   const bool sealed =
       !o.checkpoint.key.empty() || !o.checkpoint.passphrase.empty() || o.compliance.encrypt;
   if (o.privacy.enabled() && !sealed) return;  // a fingerprint would confirm a guess of the rows
@@ -123,8 +128,17 @@ void record_data(plan& run, const optimizers::dataset& train) {
 
 void prepare_resume(plan& run) {
   if (!run.resumed) return;
-  if (const auto change = run.resumed->note(changed_sites_note); !change.empty())
-    return continue_from_model(run, change, run_cause::sites_changed);
+  if (const auto change = run.resumed->note(changed_sites_note); !change.empty()) {
+    const bool has_model =
+        !progress_of(*run.resumed).value_or(saved_progress{}).best_point.model.empty();
+    if (has_model || !run.options.hosts.needs_majority() || run.options.privacy.enabled())
+      return continue_from_model(run, change, run_cause::sites_changed);
+    run.warn(
+        run_cause::sites_changed,
+        change + ", and the checkpoint holds no model: this host takes the state from the others");
+    run.resumed = nullptr;
+    return;
+  }
   if (run.resumed->notes.contains(live_changes_note)) run.checkpoint_notes[live_changes_note] = "";
   if (note_has_changed(run, "rows")) {
     return continue_from_model(run,

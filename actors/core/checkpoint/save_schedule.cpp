@@ -17,6 +17,7 @@ bool in_lockstep(const swarm_options& o) {
 }
 
 bool saves_after(const plan& run, messages::round_number r) {
+  if (run.keeps_every_round()) return true;
   return run.options.checkpoint.every > 0 && (run.checkpointed(r) || !in_lockstep(run.options));
 }
 

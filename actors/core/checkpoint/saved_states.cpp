@@ -61,6 +61,13 @@ checkpoint saved_states::assemble(round_number round) {
   return out;
 }
 
+void saved_states::forget_before(round_number round) {
+  for (auto& [member, own] : kept_) {
+    const auto ahead = std::ranges::upper_bound(own, round, {}, &saved::round);
+    if (ahead != own.begin()) own.erase(own.begin(), std::prev(ahead));
+  }
+}
+
 void saved_states::exchange(archive& a) {
   std::vector<std::pair<node_id, saved>> ahead;
   for (const auto& [member, own] : kept_) {

@@ -198,7 +198,7 @@ void reject_for_members(std::vector<incompatibility>& rows) {
                   {"checkpoint.every without checkpoint.key or checkpoint.passphrase",
                    [](facts f) {
                      const auto& c = f.options.checkpoint;
-                     return c.every > 0 && c.key.empty() && c.passphrase.empty() &&
+                     return c.enabled() && c.key.empty() && c.passphrase.empty() &&
                             !f.options.compliance.encrypt && !f.options.privacy.danger_seeded_noise;
                    }},
                   "a checkpoint holds the nodes' state without noise",

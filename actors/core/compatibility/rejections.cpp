@@ -334,6 +334,34 @@ void reject_texts(rejection_rows& rows) {
           "it needs classes, which a text does not have");
 }
 
+void reject_sparse_links(rejection_rows& rows) {
+  constexpr feature sparse{"hosts.sparse", [](facts f) { return f.options.hosts.sparse; }};
+  rows.push_back({sparse,
+                  {"a topology without fixed neighbours",
+                   [](facts f) {
+                     std::vector<messages::node_id> neighbours;
+                     return !f.run.graph->fixed_neighbours({0}, neighbours);
+                   }},
+                  "any host may have to reach any other",
+                  "use a ring, or gossip with topology.neighbours: 10"});
+  rows.push_back(
+      {sparse,
+       {"hosts.continue_with: quorum", [](facts f) { return !f.options.hosts.needs_majority(); }},
+       "a host sees too few others to judge that quorum",
+       "set hosts.continue_with: majority"});
+  rows.push_back({sparse,
+                  {"guests, a membership, hosts.peers_max or population.move",
+                   [](facts f) {
+                     const auto needs_all = [](const host_options& host) {
+                       return host.is_seat() || !host.membership.empty();
+                     };
+                     return std::ranges::any_of(f.options.hosts.list, needs_all) ||
+                            f.options.hosts.peers_max > 0 || !f.options.population.move.empty();
+                   }},
+                  "they need connections between all hosts",
+                  "remove hosts.sparse"});
+}
+
 void reject_operation(rejection_rows& rows) {
   rows.push_back({{"checkpoint.every", [](facts f) { return f.options.checkpoint.every > 0; }},
                   {"an empty checkpoint.path and no hosts.list",
@@ -359,6 +387,7 @@ void reject_operation(rejection_rows& rows) {
                                  [](facts f) { return f.options.hosts.through_root; }};
   exclude(rows, through_root, {peers, hierarchy, backups, moves},
           "hosts other than the root's must reach each other");
+  reject_sparse_links(rows);
   rows.push_back({{"aggregation.threat: backdoor",
                    [](facts f) { return f.options.aggregation.threat == threat::backdoor; }},
                   {"aggregation.rule, aggregation.before, split.parts or aggregation.byzantine: 0",

@@ -358,7 +358,7 @@ void warn_of_operation(warning_rows& rows) {
                   }});
   rows.push_back({{"checkpoint.path, checkpoint.key, checkpoint.passphrase"},
                   {"checkpoint.every: 0",
-                   [](facts f) { return f.options.checkpoint.every == 0 && !f.own.resumed; }},
+                   [](facts f) { return !f.options.checkpoint.enabled() && !f.own.resumed; }},
                   "no checkpoint is written"});
   rows.push_back(
       {{"checkpoint.every"},

@@ -58,7 +58,7 @@ std::optional<agreement_message> decode_agreement(std::span<const std::uint8_t> 
                                                   std::size_t hosts) {
   auto message = messages::decode<agreement_message>(std::as_bytes(bytes),
                                                      {messages::posting_max, model_chunk_bytes});
-  if (!message || message->what > agreement_message::figures ||
+  if (!message || message->what > agreement_message::usage ||
       message->bytes.size() > model_chunk_bytes || !messages::is_lowercase_hex(message->nonce, 32))
     return std::nullopt;
   const double epsilon = message->record.epsilon.value();
@@ -67,7 +67,18 @@ std::optional<agreement_message> decode_agreement(std::span<const std::uint8_t> 
       message->what == agreement_message::report || message->what == agreement_message::signature;
   if (message->what == agreement_message::senders && message->bytes.size() != hosts)
     return std::nullopt;
-  if (has_record && !is_plausible(message->record, hosts)) return std::nullopt;
+  const bool is_short = !message->record_hash.empty();
+  if (is_short && !messages::is_lowercase_hex(message->record_hash, 64)) return std::nullopt;
+  if (has_record && !is_plausible(message->record, is_short ? 0 : hosts)) return std::nullopt;
+  constexpr std::size_t mark_bytes_max = 64;
+  constexpr std::uint64_t round_max = std::uint64_t{1} << 62U;
+  if (message->own_data.size() > mark_bytes_max || message->your_data.size() > mark_bytes_max)
+    return std::nullopt;
+  for (std::size_t i = 0; i < message->used.size(); ++i) {
+    const auto& site = message->used[i];
+    const bool ascends = i == 0 || message->used[i - 1].host < site.host;
+    if (!ascends || !site.rounds.is_valid(round_max)) return std::nullopt;
+  }
   return *std::move(message);
 }
 

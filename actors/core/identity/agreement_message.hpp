@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/identity/round_set.hpp"
 #include "actors/core/reports/result_record.hpp"
 #include "messages/security/keys.hpp"
 #include "messages/types/tensor.hpp"
@@ -26,6 +27,15 @@ struct agreement_terms {
   std::function<messages::tensor(const messages::tensor&)> whole_model{};
 };
 
+/// The rounds in which other hosts have used a trained update of a site.
+struct site_usage {
+  std::uint32_t host = 0;
+  round_set rounds{};
+
+  static constexpr auto name = "site_usage";
+  static constexpr auto fields(auto& self) { return std::tie(self.host, self.rounds); }
+};
+
 /// See docs/protocols/agreement.md.
 struct agreement_message {
   enum kind : std::uint8_t {
@@ -39,6 +49,7 @@ struct agreement_message {
     senders,     ///< A lower aggregator has closed round `number`. `bytes`: 1 for each host in it.
     progress,    ///< It has fetched `number` chunks of the nodes' models so far.
     figures,     ///< Of the agreed model with hash `text`, on `size` examples.
+    usage,       ///< Only `used`: what is new since the last.
   };
 
   std::uint8_t what = hello;
@@ -50,12 +61,20 @@ struct agreement_message {
   messages::real accuracy{};
   std::vector<std::uint8_t> bytes{};
   std::string nonce{};
-  bool established = false;  ///< Rounds have closed under that nonce.
+  bool established = false;        ///< Rounds have closed under that nonce.
+  std::vector<site_usage> used{};  ///< With a hello or a report: all that the sender knows.
+  bool counts_use = false;         ///< It fills in `used`.
+  bool returns = false;            ///< With a withdrawal: it has stopped, and expects to be back.
+  /// With sparse links a record has no sites, and a signature has the hash of the whole instead.
+  std::string record_hash{};
+  std::string own_data{};   ///< With a hello: a mark of its data that only the sender can check.
+  std::string your_data{};  ///< The first such mark that the run has had of the recipient.
 
   static constexpr auto name = "agreement";
   static constexpr auto fields(auto& self) {
     return std::tie(self.what, self.number, self.size, self.text, self.record, self.loss,
-                    self.accuracy, self.bytes, self.nonce, self.established);
+                    self.accuracy, self.bytes, self.nonce, self.established, self.used,
+                    self.counts_use, self.returns, self.record_hash, self.own_data, self.your_data);
   }
 };
 

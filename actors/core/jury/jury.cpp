@@ -88,7 +88,16 @@ aggregation::rule& jury::rule_of(round_number round) {
 
 void jury::note(std::span<const refused_proposal> refused, const round& closing) {
   if (plan_->agreement && plan_->home) {
-    for (const auto& one : closing.contributions()) senders_.edit().push_back(one.sender);
+    const auto rounds = closing.rounds_of_updates();
+    auto of = rounds.begin();
+    for (const auto& one : closing.contributions()) {
+      senders_.edit().push_back(one.sender);
+      // An update that stands in for an earlier one counts in its own round.
+      const bool stands_in =
+          *of > closing.number() && plan_->options.rounds.mode != round_mode::asynchronous;
+      trained_in_.edit().push_back(one.samples.value == 0 || stands_in ? round_number{} : *of);
+      ++of;
+    }
   }
   if (auto silent = spared(closing); !silent.empty() || !spared_.empty())
     spared_.edit() = std::move(silent);

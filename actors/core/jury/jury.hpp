@@ -108,6 +108,15 @@ class jury {
 
   /// On a host: whose updates the rounds have accepted since the last call.
   std::vector<messages::node_id> take_senders() { return senders_.take(); }
+  /// As `member_report::trained_in`, for `take_senders`.
+  std::vector<messages::round_number> take_trained_in() { return trained_in_.take(); }
+
+  /// `model`, followed by the moments and the reputations. All are numbers, so that the states of
+  /// several members have a coordinate-wise median.
+  [[nodiscard]] messages::tensor shared_state(const messages::tensor& model) const;
+  /// Takes the moments, and the reputations that this member lacks. Returns the model; empty if
+  /// `state` has a size that `shared_state` never has.
+  messages::tensor adopt_shared_state(const messages::tensor& state);
   /// Whom the round that `note` last saw did without, until its report takes them.
   messages::lazy_vector<messages::node_id>& spared_last() { return spared_; }
 
@@ -133,6 +142,7 @@ class jury {
   std::unique_ptr<suspicion> suspicion_;  // null where the options ask for none
   std::vector<optimizers::server_memory> moments_;  // by fragment; none without a server step
   messages::lazy_vector<messages::node_id> senders_;
+  messages::lazy_vector<messages::round_number> trained_in_;
   messages::lazy_vector<messages::node_id> spared_;
   messages::lazy_vector<messages::node_id> passed_over_;  // each once for every missed deadline
 };

@@ -43,6 +43,10 @@ void leaf::hear(const messages::letter& what, time_point now, effects& out) {
   } else if (const auto* packet = std::get_if<messages::bucket_packet>(&what.what);
              packet != nullptr && bucket_ && what.from == parent_) {
     answer_bucket(*packet, out);
+  } else if (const auto* wanted = std::get_if<messages::model_request>(&what.what);
+             wanted != nullptr && plan_->heals() && !plan_->graph->parent(what.from)) {
+    const auto model = adopted_ >= wanted->round ? strategy_->parameters() : messages::tensor();
+    send(what.from, messages::model_snapshot{adopted_, model}, out);
   } else if (std::holds_alternative<messages::model_update>(what.what)) {
     return;
   } else if (what.from != parent_ || (order == nullptr && snapshot == nullptr)) {

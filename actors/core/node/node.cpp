@@ -1,4 +1,5 @@
 #include "actors/core/node/node.hpp"
+#include "actors/core/healing/substitutes.hpp"
 #include "messages/assertion.hpp"
 #include "messages/types/tensor_prefetch.hpp"
 
@@ -36,6 +37,7 @@ node::node(node_id id, std::shared_ptr<const plan> shared, std::size_t incarnati
       shards_(sharded_exchange::make(id_, plan_)) {
   if (plan_->votes()) convene();
   if (plan_->buckets) join_bucket();
+  if (plan_->home) recovery_ = std::make_unique<recovery>();
 }
 
 void node::prefetch() const {
@@ -48,7 +50,16 @@ void node::prefetch() const {
 
 void node::start(time_point now, effects& out) {
   begin_to_beat(now);
-  if (incarnation_ == 0 && (!plan_->resumed || restore())) {
+  const bool has_state = incarnation_ == 0 && (!plan_->resumed || restore());
+  if (fetches() && (!has_state || plan_->presence->is_late)) {
+    state_ = state::listening;
+    number_ = recovery_->own;
+    timers_.set(timer::listen, now + patience());
+    // The others still have what it needs to repeat one round, and that keeps a resumed run exact.
+    begin_fetch({number_.value + (number_.value > 0 ? 2 : 1)}, now);
+    progress(now, out);
+  } else if (has_state) {
+    if (fetches() && number_.value > 0) stand_in_for_closed_round();
     begin(round_number{number_.value + 1}, now, out);
     progress(now, out);
   } else {
@@ -61,6 +72,7 @@ void node::start(time_point now, effects& out) {
 void node::hear(const messages::letter& what, time_point now, effects& out) {
   if (state_ == state::collecting && asked_) alive_.add(what.from, round_of(what.what));
   silent_ = silent_ && std::holds_alternative<messages::heartbeat>(what.what);
+  if (heals() && hear_about_state(what, now, out)) return;
   if (voting_) hear_council(what, now, out);
   if (const auto* update = std::get_if<messages::model_update>(&what.what)) {
     hear_update(what, *update, now, out);
@@ -102,6 +114,8 @@ std::optional<time_point> node::next_deadline() const {
     first = messages::earlier(first, summing() ? bucket_->next_deadline() : round_.next_deadline());
   if (state_ == state::gathering) first = messages::earlier(first, shards_->next_deadline());
   if (voting_) first = messages::earlier(first, voting_->body.next_deadline());
+  if (recovery_ && recovery_->fetch && !unsent() && !works_ahead_ && state_ != state::ready)
+    first = messages::earlier(first, recovery_->fetch->next_deadline());
   return first;
 }
 
@@ -132,6 +146,8 @@ void node::begin(round_number r, time_point now, effects& out) {
   if (plan_->emulated_work) alive_.clear();
   const auto d =
       plan_->dimension != 0 ? plan_->fragments().size(r) : strategy_->parameters().size();
+  if (recovery_) recovery_->laggards.clear();
+  if (recovery_ && r == recovery_->works_from) pace_ = pace::in_step;
   if (pace_ == pace::waits) pace_ = --waits_left_ == 0 ? pace::in_step : pace::behind;
   if (pace_ == pace::behind) skip_work(out);
   const bool proposed =
@@ -144,6 +160,7 @@ void node::begin(round_number r, time_point now, effects& out) {
   if (proposed) offer_own(now);
   const auto due = asynchronous() ? early_.take_all() : early_.take(r);
   for (const auto& e : due) offer(e.from, e.update, now);
+  if (heals()) ask_substitutes(out);
   if (!shards_) return;
   for (const auto& message : shards_->early().take(r)) hear_shards(message, r, now, out);
 }
@@ -158,6 +175,7 @@ void node::offer_own(time_point now) {
 void node::finish() {
   state_ = state::finished;
   timers_.stop_all();
+  if (recovery_) recovery_->fetch.reset();
 }
 
 void node::tell(effects& out) {
@@ -166,12 +184,19 @@ void node::tell(effects& out) {
   if (telling_ != telling::told || (shards_ && shards_->round() != number_)) return;
   if (sharded()) return shards_->send_update(mine_, out);
   tell_all(mine_, out);
+  if (recovery_) serve_subscribers(out);
 }
 
 void node::progress(time_point now, effects& out) {
   go_on(now, out);
   if (voting_) confer(now, out);
+  if (state_ == state::collecting && heals()) {
+    for (const auto peer : substitutes_of(*plan_, id_, number_)) {
+      if (round_.expect(peer)) request_update(peer, out);
+    }
+  }
   if (unsent() || works_ahead_) return;
+  if (recovery_ && recovery_->fetch && continue_fetch(now, out)) return;
   if (state_ == state::gathering) gather(now, out);
   if (state_ == state::listening || state_ == state::away || state_ == state::collecting ||
       state_ == state::gathering) {
@@ -184,7 +209,8 @@ void node::progress(time_point now, effects& out) {
     round_.note(count_not_awaited(), plan_->presence && plan_->presence->held(), now);
   } else {
     round_.require(jury_->required_sender(round_.number()));
-    round_.note(jury_->count_absent(round_), plan_->presence && plan_->presence->held(), now);
+    round_.note(jury_->count_absent(round_),
+                (plan_->presence && plan_->presence->held()) || awaits_all_voters(now), now);
   }
   if (pace_ == pace::behind) {
     const bool held = plan_->presence && plan_->presence->held();
@@ -215,7 +241,7 @@ void node::close(time_point now, effects& out) {
   const auto arrived = round_.arrived();
   auto heard = round_.take();
   if (!asynchronous()) {
-    for (auto& c : heard) c.weight *= plan_->graph->mixing_weight(id_, c.sender, number_);
+    for (auto& c : heard) c.weight *= mixing_weight(c.sender, number_);
   }
   if (plan_->adaptive()) redraw(heard);
   const bool idle = heard.empty() && !plan_->roster().active(id_, number_);
@@ -230,6 +256,12 @@ void node::close(time_point now, effects& out) {
   end_round(std::move(decided), arrived, out);
 }
 
+/// A substitute weighs as much as the node itself.
+double node::mixing_weight(node_id sender, round_number r) const {
+  const double weight = plan_->graph->mixing_weight(id_, sender, r);
+  return weight > 0 || !recovery_ ? weight : plan_->graph->mixing_weight(id_, id_, r);
+}
+
 void node::end_round(jury::verdict decided, std::size_t accepted, effects& out) {
   STARLING_ASSERT(state_ == state::collecting || state_ == state::gathering,
                   "a node ends a round twice");
@@ -239,7 +271,13 @@ void node::end_round(jury::verdict decided, std::size_t accepted, effects& out) 
   report_closed(out, accepted, std::move(failure));
   out.reports.back().counted = std::move(counted);
   // Between hosts, whoever was left rounds behind goes on where the others are.
-  if (skip_to_.value > number_.value + rounds_apart_max) number_.value = skip_to_.value - 1;
+  if (skip_to_.value > number_.value + rounds_apart_max) {
+    if (!fetches()) {
+      number_.value = skip_to_.value - 1;
+    } else if (!recovery_->fetch) {
+      begin_fetch({number_.value + 2}, round_.opened());
+    }
+  }
   state_ = state::ready;
   out.again = true;
 }
@@ -273,6 +311,9 @@ void node::report_closed(effects& out, std::size_t accepted, std::string failure
   if (voting_) r.committed = std::exchange(voting_->committed, std::nullopt);
   r.held_for_liars = held_for_liars_;
   r.senders = jury_->take_senders();
+  r.trained_in = jury_->take_trained_in();
+  if (repeats() && number_.value + 1 < recovery_->repeats_until.value)
+    r.repeats_until = recovery_->repeats_until;
   r.missing = jury_->spared_last().take();
   save_into(r);
   out.reports.push_back(std::move(r));

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -11,6 +12,7 @@
 #include <tuple>
 #include <vector>
 
+#include "actors/core/healing/state_fetch.hpp"
 #include "actors/core/jury/jury.hpp"
 #include "actors/core/node/early_proposals.hpp"
 #include "actors/core/node/participant.hpp"
@@ -72,6 +74,20 @@ class node final : public participant {
     }
   };
 
+  /// What only a node on a host has.
+  struct recovery {
+    std::optional<state_fetch> fetch{};
+    messages::round_number fetched_in{};  ///< Its first round after a fetch; 0: it has begun none.
+    messages::round_number tried_in{};    ///< No second fetch begins in that round.
+    messages::round_number own{};         ///< While it listens: the round of its own state.
+    messages::round_number repeats_until{};  ///< Too few nodes hold the state of that round.
+    messages::round_number works_from{};     ///< The first round that it trains in after a fetch.
+    /// Nodes that have asked for an update which was not ready, with its round.
+    std::map<messages::node_id, messages::round_number> subscribers{};
+    /// How far the nodes are that this round waits for.
+    std::map<messages::node_id, messages::round_number> laggards{};
+  };
+
   // A round: node.cpp.
   void begin(messages::round_number r, messages::time_point now, effects& out);
   void offer_own(messages::time_point now);
@@ -82,6 +98,7 @@ class node final : public participant {
   /// Adopts the next model, reports the round and prepares the next.
   void end_round(jury::verdict decided, std::size_t accepted, effects& out);
   void release_previous_round();
+  [[nodiscard]] double mixing_weight(messages::node_id sender, messages::round_number r) const;
   void note(const jury::verdict& decided);
   /// Adopts what was decided; returns why nothing was.
   std::string believe(jury::verdict decided, messages::round_number r);
@@ -146,6 +163,7 @@ class node final : public participant {
   void repair(messages::time_point now, effects& out);
   void request_update(messages::node_id peer, effects& out);
   void overdue(messages::time_point now, effects& out);
+  void ask_again(std::span<const messages::node_id> missing, bool with_own, effects& out);
   void catch_up(messages::time_point now, effects& out);
   bool has_waited_in_vain(messages::time_point now);
   /// Whether it has listened long enough; then it begins to listen anew.
@@ -158,9 +176,31 @@ class node final : public participant {
   [[nodiscard]] std::optional<messages::round_number> latest_with(
       std::uint64_t first, const std::function<std::size_t(std::size_t)>& proposals_min) const;
 
+  // Hosts that are lost and return: node_healing.cpp.
+  [[nodiscard]] bool heals() const { return recovery_ && plan_->heals(); }
+  /// Voters catch up by their decisions, and an old best point does no harm.
+  [[nodiscard]] bool fetches() const { return heals() && !voting_ && !plan_->best_wins(); }
+  [[nodiscard]] bool repeats() const { return heals() && number_ < recovery_->repeats_until; }
+  void ask_substitutes(effects& out);
+  void stand_in_for_closed_round();
+  void serve_subscribers(effects& out);
+  /// Returns whether the message is about a state.
+  bool hear_about_state(const messages::letter& what, messages::time_point now, effects& out);
+  void begin_fetch(messages::round_number first, messages::time_point now);
+  /// Returns whether the node has gone to another round, or is still without a state.
+  bool continue_fetch(messages::time_point now, effects& out);
+  void adopt_state(const messages::model_snapshot& state, messages::time_point now, effects& out);
+  /// Whether the updates of round `r` that are here give a sound state. If not, it is fetched.
+  bool may_skip_to(messages::round_number r, messages::time_point now, effects& out);
+  /// Whether any of the `missing` nodes is repeating rounds, and has got further.
+  bool is_being_caught_up_with(std::span<const messages::node_id> missing);
+  [[nodiscard]] bool waits_for_distant_work(std::span<const messages::node_id> missing,
+                                            messages::time_point now) const;
+
   // Where the nodes vote: node_in_council.cpp.
   void convene();
   void await_quorum(messages::time_point now);
+  [[nodiscard]] bool awaits_all_voters(messages::time_point now) const;
   void put_to_vote(jury::verdict decided, std::span<const messages::contribution> heard,
                    std::size_t accepted, messages::time_point now, effects& out);
   void hear_council(const messages::letter& what, messages::time_point now, effects& out);
@@ -192,6 +232,7 @@ class node final : public participant {
   std::size_t held_for_liars_ = 0;  ///< As the last verdict said.
   /// Null where updates are always exchanged whole. A snapshot holds it only if it is there.
   std::unique_ptr<sharded_exchange> shards_;
+  std::unique_ptr<recovery> recovery_;       ///< Null in one process.
   std::unique_ptr<peer_mask_stage> bucket_;  ///< Null without secure aggregation.
   /// Asynchronous rounds: the latest updates that were accepted, ascending.
   messages::lazy_vector<std::pair<messages::round_number, messages::node_id>> used_updates_;

@@ -58,10 +58,13 @@ void node::overdue(time_point now, effects& out) {
   const auto needed = round_.needed(round_.answered() + missing.size());
   const bool hopeful = round_.answered() + coming >= needed;
   if (!plan_->emulated_work) asked_ = true;
-  const bool postponed = holds_peers(*plan_);
+  const bool postponed =
+      holds_peers(*plan_) || (!can_spare_all && is_being_caught_up_with(missing));
+  const bool waits_down_the_line = hopeful && waits_for_distant_work(missing, now);
   // On a slow link, signs of life are further apart than deadlines.
   if (!postponed || !plan_->emulated_work) alive_.clear();
-  if (postponed) {
+
+  if (postponed || waits_down_the_line) {
     round_.postpone(now);
   } else {
     round_.extend(now, !hopeful);
@@ -77,8 +80,9 @@ void node::overdue(time_point now, effects& out) {
     if (all_alive && jury_->pass_over_missing(round_)) return progress(now, out);
     const auto r = latest_with(number_.value + (last ? 1 : 2), [](auto) { return 1; });
     if (r && !voting_) {
-      join(*r, now, out);
-      return progress(now, out);
+      const bool skips = may_skip_to(*r, now, out);
+      if (skips) join(*r, now, out);
+      if (skips || recovery_->fetch) return progress(now, out);
     }
     // Nobody is lost, only their proposals are.
     if (all_alive) return close(now, out);
@@ -87,7 +91,12 @@ void node::overdue(time_point now, effects& out) {
     report_quorum_lost(out);
     return close(now, out);
   }
-  const bool told = !postponed && telling_ == telling::told && plan_->roster().drawn(id_, number_);
+  ask_again(missing, !postponed, out);
+}
+
+/// `with_own`: they are sent this node's update too.
+void node::ask_again(std::span<const node_id> missing, bool with_own, effects& out) {
+  const bool told = with_own && telling_ == telling::told && plan_->roster().drawn(id_, number_);
   for (node_id peer : missing) {
     if (is_working(*plan_, peer)) continue;  // it would answer each request with its whole update
     request_update(peer, out);
@@ -152,11 +161,14 @@ void node::catch_up(time_point now, effects& out) {
   const bool waited = has_listened(now);
   if (state_ == state::collecting || state_ == state::gathering) {
     if (early_.empty() || asynchronous()) return;
-    if (const auto present = present_round()) return join(*present, now, out);
+    if (const auto present = present_round()) {
+      if (may_skip_to(*present, now, out)) join(*present, now, out);
+      return;
+    }
     // With a quorum of others in a later round, this one is history.
     const auto r = latest_with(number_.value + 2,
                                [this](std::size_t senders) { return round_.needed(senders); });
-    if (!r) return;
+    if (!r || !may_skip_to(*r, now, out)) return;
     adopt_early(*r);
     if (shards_) shards_->abandon(out);
     number_ = *r;
@@ -226,7 +238,7 @@ void node::adopt_early(round_number r) {
       refused_.push_back(others.record(e.from, e.update, *why));
   }
   auto heard = others.take();
-  for (auto& c : heard) c.weight *= plan_->graph->mixing_weight(id_, c.sender, r);
+  for (auto& c : heard) c.weight *= mixing_weight(c.sender, r);
   const auto n = std::max(heard.size() + others.spoilt(), needed);
   auto decided = jury_->decide_early(heard, n, r, present, others.spoilt());
   // No server step: the way from an old model to theirs is no update.

@@ -35,6 +35,7 @@ bool node::restore() {
     shards_->aggregator().exchange_lasting(a);
   });
   const bool saved = resume(head.saved_in);
+  if (recovery_ && saved) recovery_->own = head.saved_in;
   if (saved && voting_) voting_->body.restore(adopted_, strategy_->parameters());
   if (saved && !from.memories.empty()) jury_->recall(from.memories[id_.value], head.rule_from);
   // An old model would pull the others' mean back, so the node first adopts theirs. Voters catch up

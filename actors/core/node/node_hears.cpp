@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/healing/substitutes.hpp"
 #include "actors/core/node/node.hpp"
 
 namespace starling::actors {
@@ -41,6 +42,8 @@ void node::hear_request(node_id from, round_number wanted, effects& out) {
     wanted_ = std::max(wanted_, wanted);
   }
   if (hand_over_again(from, wanted, out)) return;
+  const bool is_to_come = wanted > mine_.round || (wanted == mine_.round && unsent());
+  if (heals() && is_to_come) recovery_->subscribers[from] = wanted;
   if ((mine_.parameters.empty() && telling_ != telling::delegated) || state_ == state::away) return;
   if (previous_.round == wanted && !previous_.parameters.empty()) {
     send(from, previous_, out);
@@ -115,7 +118,7 @@ bool node::accept_substitute(node_id from, const messages::model_update& u, time
   if (patient && u.base == number_ && u.round.value == number_.value + 1) return false;
   const auto missing = round_.missing();
   if (!std::binary_search(missing.begin(), missing.end(), from)) return false;
-  if (plan_->home && u.round.value > number_.value + 1) {
+  if (plan_->home && u.round.value > number_.value + 1 && !repeats()) {
     const auto there = expected(u.round);  // then it is kept, and shows where the others are
     if (std::binary_search(there.begin(), there.end(), from)) return false;
   }
@@ -135,6 +138,10 @@ std::vector<node_id> node::expected(round_number r) const {
   senders.reserve(plan_->graph->links(id_) + 1);
   plan_->graph->sources(id_, r, senders);
   std::erase_if(senders, [&](node_id peer) { return !roster.drawn(peer, r); });
+  if (heals()) {
+    for (const auto peer : substitutes_of(*plan_, id_, r))
+      senders.insert(std::ranges::lower_bound(senders, peer), peer);
+  }
   if (roster.active(id_, r)) {
     senders.insert(std::lower_bound(senders.begin(), senders.end(), id_), id_);
   }

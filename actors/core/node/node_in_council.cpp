@@ -68,6 +68,15 @@ void node::widen_radius(const messages::letter& what, time_point now, council_ef
   if (late.size() > liars) voting_->body.widen(late[liars].first, now, said);
 }
 
+/// Without some voters, too few updates may arrive late to widen the radius. Those who combine the
+/// same updates need none.
+bool node::awaits_all_voters(time_point now) const {
+  const auto& rounds = plan_->options.rounds;
+  if (!voting_ || rounds.quorum >= 1 || !heals() || !plan_->presence->any_gone()) return false;
+  return now < round_.opened() + rounds.deadline &&
+         !std::ranges::all_of(round_.missing(), [this](node_id one) { return plan_->gone(one); });
+}
+
 void node::hear_council(const messages::letter& what, time_point now, effects& out) {
   council_effects said;
   voting_->body.hear(what.from, what.what, now, said);
@@ -107,8 +116,13 @@ void node::await_quorum(time_point now) {
   if (rounds.deadline.count() == 0) return timers_.stop(timer::give_up);
   const auto deadlines = static_cast<int>(plan_->deadlines_missed_max());
   constexpr int waits_in_two_terms = 3 + 6;
-  const auto limit = std::max<messages::duration>(
-      rounds.deadline * deadlines, plan_->options.coordination.wait * waits_in_two_terms);
+  auto limit = std::max<messages::duration>(rounds.deadline * deadlines,
+                                            plan_->options.coordination.wait * waits_in_two_terms);
+  // Each voter that is gone may be the leader of one more term.
+  int term = 2;
+  for (node_id voter{0}; plan_->presence && voter.value < plan_->roster().voters(); ++voter.value) {
+    if (plan_->gone(voter)) limit += plan_->options.coordination.wait * 3 * ++term;
+  }
   timers_.set(timer::give_up, now + limit);
 }
 

@@ -131,6 +131,7 @@ class bucket_keys;
 class bucket_layout;
 class external_members;
 struct host_counters;
+struct host_lists;
 class member_observer;
 class privacy_account;
 class program_run;
@@ -248,6 +249,16 @@ struct plan {
   bool revised_rules = true;
   /// As `work`, for emulated work and transfers, also on virtual time.
   std::shared_ptr<work_tracker> emulated_work{};
+  /// The organiser's lists up to the one of this run; null: the hosts cannot change.
+  std::shared_ptr<const host_lists> lists{};
+  std::uint64_t list_run_before = 0;  ///< The latest of those that this host has run; 0: none.
+  /// Members save after every round, so that a stop can write the last one that has closed.
+  bool saves_on_stop = false;
+
+  /// Whether nodes take substitutes and fetch states, and aggregators move.
+  [[nodiscard]] bool heals() const {
+    return presence && home && agreement && !program && !split && !worker && presence->all_heal();
+  }
 
   /// The round that sends its own work despite `exchange.overlap`; 0: none.
   [[nodiscard]] messages::round_number flushed_round() const {
@@ -338,6 +349,10 @@ struct plan {
     const auto every = options.checkpoint.every;
     if (const std::uint64_t next = counters->next_checkpoint; next != 0) return r.value == next;
     return every != 0 && (r.value % every == 0 || r.value == options.rounds.max);
+  }
+  /// Whether the state after any round may be wanted.
+  [[nodiscard]] bool keeps_every_round() const {
+    return saves_on_stop && counters->next_checkpoint == 0;
   }
   /// Whether a run cannot go on after round `r` without the state of `member`. Among peers all are
   /// asked; in a tree the root, for its model, and those who work: where a particle is spawned, a

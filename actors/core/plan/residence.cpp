@@ -1,7 +1,10 @@
 #include "actors/core/plan/residence.hpp"
+#include "actors/core/topology/circulant.hpp"
+#include "actors/core/topology/topology.hpp"
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -27,6 +30,39 @@ residence::residence(const std::vector<host_options>& hosts, std::size_t here, s
   }
   settle_aggregators(hosts);
   present_root_ = std::make_shared<std::atomic<std::size_t>>(root_);
+  moves_ = std::make_shared<aggregator_moves>(hosts.size());
+  movable_.resize(hosts.size());
+  for (const auto host : below_root_) {
+    movable_[host] = host != root_ && hosts[host].gateway.empty() &&
+                     std::ranges::count(hosts, hosts[host].name, &host_options::gateway) == 0;
+  }
+}
+
+std::shared_ptr<const residence> residence::sparse(const topology& graph) const {
+  constexpr std::size_t distances = 5;  // ten links: a ring closes, and a log has its witnesses
+  std::vector<std::set<std::size_t>> linked(hosts());
+  const auto link = [&](std::size_t a, std::size_t b) {
+    if (a == b) return;
+    linked[a].insert(b);
+    linked[b].insert(a);
+  };
+  std::vector<messages::node_id> neighbours;
+  for (messages::node_id node{0}; node.value < graph.nodes(); ++node.value) {
+    if (!graph.fixed_neighbours(node, neighbours))
+      throw std::invalid_argument("hosts.sparse needs a topology with fixed neighbours");
+    for (const auto other : neighbours) link(host_of(node), host_of(other));
+  }
+  auto steps = circulant_distances(hosts(), distances);
+  steps.push_back(1);  // two hosts have no other
+  for (std::size_t host = 0; host < hosts(); ++host) {
+    for (const auto step : steps) link(host, (host + step) % hosts());
+  }
+  auto made = std::make_shared<residence>(*this);
+  for (std::size_t host = 0; host < hosts(); ++host) {
+    made->links_.emplace_back(linked[host].begin(), linked[host].end());
+    made->speaks_with_[host] = linked[here_].contains(host);
+  }
+  return made;
 }
 
 std::shared_ptr<const residence> residence::through_root(std::vector<host_options>& hosts) const {
@@ -95,7 +131,9 @@ std::vector<std::size_t> residence::root_candidates(const hosts_options& hosts) 
 }
 
 std::size_t residence::host_of(messages::node_id member) const {
-  return moves_with_root(member) ? root() : first_host_of(member);
+  const auto first = first_host_of(member);
+  const bool is_aggregator = member.value >= ends_.back();
+  return is_aggregator && (first == root_ || moves_->at_root[first]) ? root() : first;
 }
 
 std::size_t residence::first_host_of(messages::node_id member) const {

@@ -9,6 +9,8 @@
 
 namespace starling::actors {
 
+class topology;
+
 /// In which process each member of a swarm lives: the nodes in the order of the hosts in the swarm
 /// file; the root of a tree with the coordinator, the aggregators below it in equal parts with the
 /// hosts that are aggregators; with the first host where no host is either.
@@ -46,8 +48,34 @@ class residence {
     return member.value >= ends_.back() && first_host_of(member) == root_;
   }
 
- private:
+  /// Where the swarm file puts a member.
   [[nodiscard]] std::size_t first_host_of(messages::node_id member) const;
+
+  /// For `hosts.sparse`: links only the hosts of neighbouring nodes, and a few others.
+  /// Throws: invalid_argument where the graph has no fixed neighbours.
+  [[nodiscard]] std::shared_ptr<const residence> sparse(const topology& graph) const;
+  [[nodiscard]] bool is_sparse() const { return !links_.empty(); }
+  /// By host, the hosts that it is linked with, ascending; empty unless `is_sparse`.
+  [[nodiscard]] const std::vector<std::vector<std::size_t>>& links() const { return links_; }
+
+  /// Whether the root can take over the aggregators of a host: it has some, and no leaves.
+  [[nodiscard]] bool has_movable_aggregators(std::size_t host) const { return movable_[host]; }
+  /// From now on the aggregators of `host` live with the root, or at home again. Any thread may
+  /// call it.
+  void move_aggregators(std::size_t host, bool to_root) const {
+    if (moves_->at_root[host].exchange(to_root) != to_root) note_move();
+  }
+  /// Changes whenever calls to an aggregator may have been lost in a move.
+  [[nodiscard]] std::uint64_t moves() const { return moves_->count; }
+  void note_move() const { ++moves_->count; }
+
+ private:
+  struct aggregator_moves {
+    explicit aggregator_moves(std::size_t hosts) : at_root(hosts) {}
+    std::vector<std::atomic<bool>> at_root;
+    std::atomic<std::uint64_t> count{0};
+  };
+
   void settle_aggregators(const std::vector<host_options>& hosts);
 
   std::vector<std::size_t> ends_;  // by host: one past its last node
@@ -57,6 +85,9 @@ class residence {
   std::vector<std::size_t> below_root_;  // the hosts of the aggregators but the root
   std::size_t root_ = 0;
   std::shared_ptr<std::atomic<std::size_t>> present_root_;
+  std::vector<bool> movable_;  // by host
+  std::shared_ptr<aggregator_moves> moves_;
+  std::vector<std::vector<std::size_t>> links_;
 };
 
 }  // namespace starling::actors

@@ -188,6 +188,10 @@ struct checkpoint_options {
   std::filesystem::path path{};        ///< The file; each checkpoint replaces the one before.
   std::filesystem::path key{};         ///< The key file that seals it; empty: it is in the clear.
   std::filesystem::path passphrase{};  ///< Instead of a key: a file whose first line seals it.
+  /// Saves when the run stops or waits, also without `every`, and resumes an unfinished run.
+  bool automatic = false;
+
+  [[nodiscard]] bool enabled() const { return every > 0 || (automatic && !path.empty()); }
 };
 
 struct evaluation_options {
@@ -239,6 +243,12 @@ struct host_options {
   }
 };
 
+/// Which hosts a run needs, to start, to resume and to continue.
+enum class host_rule : unsigned char {
+  quorum,    ///< `rounds.quorum` of the nodes to start, and then most of those that have not left.
+  majority,  ///< Always a majority of the listed hosts.
+};
+
 /// The processes of a swarm.
 struct hosts_options {
   std::vector<host_options> list{};  ///< None: the swarm lives in one process.
@@ -272,6 +282,10 @@ struct hosts_options {
   bool through_root = false;    ///< The hosts of a star connect only to the root's host.
   /// With `agree_on_model`: the run folder stands for that model. None: for the host's own.
   std::optional<bool> prefer_swarm_model{};
+  host_rule continue_with = host_rule::quorum;
+  bool sparse = false;  ///< A host connects only to its nodes' neighbours and a few others.
+
+  [[nodiscard]] bool needs_majority() const { return continue_with == host_rule::majority; }
 };
 
 /// What differential privacy hides.

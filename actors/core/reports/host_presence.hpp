@@ -4,6 +4,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -28,7 +29,8 @@ enum class host_protocol : unsigned char {
 
 /// To the monitor: news of another host, for the agreement on the result.
 struct host_event {
-  enum class kind : unsigned char { connected, lost, message, root };
+  /// `waiting`: the run cannot go on for now, so its state is to be saved.
+  enum class kind : unsigned char { connected, lost, message, root, waiting };
   std::size_t host = 0;
   kind what = kind::message;
   std::vector<std::uint8_t> bytes{};
@@ -49,7 +51,7 @@ struct host_message {
 /// so. Safe to use from any thread, as long as each lookout has one of its own.
 class host_presence {
  public:
-  explicit host_presence(std::size_t hosts) : gone_(hosts), protocols_(hosts) {}
+  explicit host_presence(std::size_t hosts) : gone_(hosts), protocols_(hosts), healing_(hosts) {}
 
   void set_gone(std::size_t host, bool gone, lookout by = lookout::membership) {
     const auto before = change(gone_[host], gone, by);
@@ -79,6 +81,26 @@ class host_presence {
     });
   }
 
+  /// Whether a host speaks docs/protocols/healing.md. Set as `set_protocol` is.
+  void set_heals(std::size_t host, bool heals) {
+    const auto before = healing_[host].exchange(heals ? support::yes : support::no);
+    if (before == support::no) --without_healing_;
+    if (!heals) ++without_healing_;
+  }
+  [[nodiscard]] bool heals(std::size_t host) const { return healing_[host] == support::yes; }
+  /// Whether no host is known not to.
+  [[nodiscard]] bool all_heal() const { return without_healing_ == 0; }
+
+  /// The run was under way when this host joined it.
+  std::atomic<bool> is_late = false;
+  /// This host stops only to start again with a new list of hosts.
+  std::atomic<bool> changes_list = false;
+  /// Whether the stop that was asked for is to be followed by a start. Set before the run.
+  std::function<bool()> expects_restart;
+  [[nodiscard]] bool will_return() const {
+    return changes_list || (expects_restart && expects_restart());
+  }
+
   /// With backup roots: null unless this host has been elected.
   std::atomic<std::shared_ptr<const root_term>> term;
   /// On a backup root: the latest state that it has received.
@@ -99,6 +121,9 @@ class host_presence {
   std::atomic<std::size_t> gone_count_{0};
   opinions held_{0};
   std::vector<std::atomic<host_protocol>> protocols_;
+  enum class support : unsigned char { unknown, no, yes };
+  std::vector<std::atomic<support>> healing_;
+  std::atomic<std::size_t> without_healing_{0};
 };
 
 /// Ends the reason with which a host gives up, if the others have ended well.

@@ -94,6 +94,11 @@ struct member_report {
   std::shared_ptr<optimizers::state_file> state_rest{};
   /// Of an aggregator, when it reports: the monitor may read this rounds later. Not in snapshots.
   std::optional<process_totals> totals{};
+  /// On a host: the rounds of the updates of `senders`, 0 for an untrained one. Empty: `round`.
+  std::vector<messages::round_number> trained_in{};
+  /// Others had closed this round, but too few to vouch for its state; 0: no round is repeated.
+  messages::round_number repeats_until{};
+  bool is_fetched = false;  ///< The root has not computed this round, but taken it from the nodes.
 
   static auto saved_fields(auto& self) {
     return std::tie(self.member, self.round, self.what, self.accepted, self.bytes, self.worked,

@@ -109,7 +109,7 @@ memory_estimate estimate_memory(const plan& run, const workload& sizes,
   memory.optimizer = whole_bytes(state);
   memory.gradients = whole_bytes(training.gradients);
   memory.activations = whole_bytes(training.activations);
-  if (options.checkpoint.every > 0) {
+  if (options.checkpoint.enabled()) {
     double saved = copies.saved * update + state;
     if (options.checkpoint.key.empty() && options.checkpoint.passphrase.empty() &&
         !options.compliance.encrypt) {

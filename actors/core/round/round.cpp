@@ -143,6 +143,20 @@ void round::note(std::size_t absent, bool held, time_point now) {
   if (!held_until_ || *held_until_ <= now) held_until_ = now + held_for;
 }
 
+bool round::expect(node_id sender) {
+  const auto at = std::ranges::lower_bound(expected_, sender);
+  if (at != expected_.end() && *at == sender) return false;
+  expected_.insert(at, sender);
+  return true;
+}
+
+std::vector<messages::round_number> round::rounds_of_updates() const {
+  std::vector<messages::round_number> rounds;
+  rounds.reserve(arrived_.size());
+  for (const auto& one : arrived_) rounds.push_back(one.of);
+  return rounds;
+}
+
 bool round::lacks_required() const {
   return required_ && std::ranges::binary_search(missing(), *required_);
 }

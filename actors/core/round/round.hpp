@@ -61,6 +61,11 @@ class round {
   /// Of those who are missing, `absent` are known to be gone: nobody waits for them, and a quorum
   /// is one of the others. `held`: the round must not close for now. Both until the next call.
   void note(std::size_t absent, bool held, messages::time_point now);
+  /// Adds a sender to the open round. False: it was expected already.
+  bool expect(messages::node_id sender);
+  /// For each of `contributions`: the round that its update is of.
+  [[nodiscard]] std::vector<messages::round_number> rounds_of_updates() const;
+
   /// No quorum is complete while this sender is missing. Until the next call.
   void require(std::optional<messages::node_id> sender) { required_ = sender; }
   [[nodiscard]] bool lacks_required() const;
@@ -91,6 +96,7 @@ class round {
   static constexpr std::size_t deadlines_per_miss = 10;
 
   [[nodiscard]] messages::round_number number() const { return number_; }
+  [[nodiscard]] messages::time_point opened() const { return opened_; }
   [[nodiscard]] std::size_t senders() const { return expected_.size(); }
   [[nodiscard]] std::size_t arrived() const { return arrived_.size(); }
   /// How many have told nothing but what nobody could use; until the next round opens.

@@ -56,6 +56,7 @@ supervisor_actor::behavior_type supervisor_actor::make_behavior() {
       },
       [this](start_swarm how) {
         if (how.new_term) replace_root();
+        place_aggregators();
         start(how.late);
       },
   };
@@ -82,6 +83,20 @@ void supervisor_actor::replace_root() {
     if (const auto before = wires_->members->find({i}))
       send_exit(before, caf::exit_reason::user_shutdown);
     wires_->members->replace({i}, shared.lives_here({i}) ? spawn_member({i}, 0) : member_handle());
+  }
+}
+
+void supervisor_actor::place_aggregators() {
+  const auto& shared = *wires_->shared;
+  if (!shared.home || shared.program || shared.split) return;
+  for (auto i = static_cast<std::uint32_t>(shared.graph->nodes()); i < shared.graph->members();
+       ++i) {
+    if (!shared.home->has_movable_aggregators(shared.home->first_host_of({i}))) continue;
+    const auto before = wires_->members->find({i});
+    if (static_cast<bool>(before) == shared.lives_here({i})) continue;
+    if (before) send_exit(before, caf::exit_reason::user_shutdown);
+    wires_->members->replace({i}, before ? member_handle() : spawn_member({i}, 0));
+    shared.home->note_move();
   }
 }
 

@@ -30,6 +30,8 @@ class supervisor_actor : public supervisor_handle::base {
   void spawn_all(std::size_t incarnation);
   void start(bool late);
   void replace_root();
+  /// Starts and ends the aggregators that have moved to the root, or back.
+  void place_aggregators();
   member_handle spawn_member(messages::node_id id, std::size_t incarnation);
   void crashed(const caf::down_msg& what);
 

@@ -337,9 +337,22 @@ void share_threads(plan& run, std::size_t threads) {
   };
 }
 
+/// In one process a round may be so short that a copy of all states would slow it.
+bool can_save_on_stop(const plan& run, const run_settings& settings) {
+  constexpr std::size_t nodes_max = 1024;
+  constexpr std::size_t parameters_max = std::size_t{1} << 22U;
+  if (!run.options.checkpoint.enabled() || !settings.on_checkpoint || settings.virtual_time ||
+      run.program || run.split)
+    return false;
+  const auto nodes = run.graph->nodes();
+  return settings.host || run.options.checkpoint.automatic ||
+         (!run.external && nodes <= nodes_max && nodes * run.dimension <= parameters_max);
+}
+
 stage_end run_stage(plan description, const run_settings& settings,
                     steady_clock::time_point wall_start, crash_log& crashes) {
   if (settings.virtual_time) let_work_take_time(description);
+  description.saves_on_stop = can_save_on_stop(description, settings);
   modules().before_run(description, settings);
   const auto threads = description.options.aggregation.threads;
   if (threads > 1) description.workers = std::make_shared<thread_workers>(threads);

@@ -28,6 +28,7 @@ void check_state(const plan& run) {
   const auto& o = run.options;
   const char* const key = run.resumed                  ? "--resume"
                           : o.checkpoint.every > 0     ? "checkpoint.every"
+                          : o.checkpoint.enabled()     ? "checkpoint.automatic"
                           : !o.population.move.empty() ? "population.move"
                                                        : nullptr;
   if (key == nullptr) return;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "actors/core/topology/circulant.hpp"
 #include "actors/core/topology/permutation.hpp"
 #include "messages/types/random.hpp"
 
@@ -70,6 +71,81 @@ class random_rings final : public topology {
   std::uint64_t stream_;
 };
 
+/// Gossip on a circulant graph. In a round all nodes send over the same distances, so each hears as
+/// many as it tells.
+class sparse_gossip final : public topology {
+ public:
+  sparse_gossip(std::size_t nodes, const starling::topology::gossip& options, std::uint64_t seed)
+      : nodes_(nodes),
+        fanout_(options.fanout),
+        seed_(seed),
+        steps_(circulant_distances(nodes, options.neighbours / 2)) {
+    for (std::size_t i = steps_.size(); i > 0; --i) steps_.push_back(nodes - steps_[i - 1]);
+  }
+
+  [[nodiscard]] std::string_view kind() const override { return "gossip"; }
+  [[nodiscard]] std::size_t nodes() const override { return nodes_; }
+  [[nodiscard]] std::size_t links(node_id /*member*/) const override { return fanout_; }
+
+  void targets(node_id member, round_number round, std::vector<node_id>& out) const override {
+    neighbours(member, round, true, out);
+  }
+  void sources(node_id member, round_number round, std::vector<node_id>& out) const override {
+    neighbours(member, round, false, out);
+  }
+
+  [[nodiscard]] double mixing_weight(node_id to, node_id from, round_number round) const override {
+    std::vector<node_id> heard;
+    sources(to, round, heard);
+    const bool counts = to == from || std::ranges::binary_search(heard, from);
+    return counts ? 1.0 / (1.0 + static_cast<double>(fanout_)) : 0.0;
+  }
+
+  [[nodiscard]] bool fixed_neighbours(node_id member, std::vector<node_id>& out) const override {
+    out.clear();
+    for (const auto step : steps_) out.push_back(after(member, step));
+    return true;
+  }
+
+ private:
+  [[nodiscard]] node_id after(node_id member, std::size_t step) const {
+    return {static_cast<std::uint32_t>((member.value + step) % nodes_)};
+  }
+
+  void neighbours(node_id member, round_number round, bool forward,
+                  std::vector<node_id>& out) const {
+    out.clear();
+    const random_permutation order(steps_.size(),
+                                   messages::substream(seed_, "sparse gossip", round.value));
+    for (std::size_t i = 0; i < fanout_; ++i) {
+      const auto step = steps_[order.at(i)];
+      out.push_back(after(member, forward ? step : nodes_ - step));
+    }
+    std::ranges::sort(out);
+  }
+
+  std::size_t nodes_;
+  std::size_t fanout_;
+  std::uint64_t seed_;
+  std::vector<std::size_t> steps_;  ///< Each distance in both directions.
+};
+
+topology_result make_sparse_gossip(const starling::topology::gossip& options, std::size_t nodes,
+                                   std::uint64_t seed) {
+  const auto count = options.neighbours;
+  if (options.pull || options.adaptive) {
+    return messages::failure{
+        topology_error{"topology.neighbours works without topology.pull and topology.adaptive"}};
+  }
+  if (count % 2 != 0 || count < options.fanout || options.fanout == 0 || count >= nodes) {
+    return messages::failure{topology_error{
+        "topology.neighbours is " + std::to_string(count) +
+        " (accepted: 0, or an even number from " + "the fanout, " + std::to_string(options.fanout) +
+        ", to below swarm.nodes, " + std::to_string(nodes) + ")"}};
+  }
+  return std::unique_ptr<const topology>(std::make_unique<sparse_gossip>(nodes, options, seed));
+}
+
 class random_pairs final : public topology {
  public:
   random_pairs(std::size_t nodes, std::uint64_t seed) : nodes_(nodes), seed_(seed) {}
@@ -109,6 +185,7 @@ topology_result make_pairs(std::size_t nodes, std::uint64_t seed) {
 
 topology_result make_gossip(const starling::topology::gossip& options, std::size_t nodes,
                             std::uint64_t seed) {
+  if (options.neighbours > 0) return make_sparse_gossip(options, nodes, seed);
   // The default suits any swarm: one or two nodes have fewer others than that.
   if (nodes > 0 && options.fanout == starling::topology::gossip{}.fanout) {
     const auto fanout = std::min(options.fanout, nodes - 1);

@@ -28,6 +28,7 @@ struct gossip {
   std::size_t fanout = 2;
   bool pull = false;
   bool adaptive = false;
+  std::size_t neighbours = 0;  ///< The targets are drawn from so many fixed nodes; 0: from all.
 };
 struct ring {};
 struct mesh {};
@@ -99,6 +100,14 @@ class topology {
   /// Where a member of a tree reports to; none in peer topologies and for the root.
   [[nodiscard]] virtual std::optional<messages::node_id> parent(messages::node_id) const {
     return std::nullopt;
+  }
+
+  /// Overwrites `out` with all whom `member` hears in any round. False: that may be any node.
+  [[nodiscard]] virtual bool fixed_neighbours(messages::node_id member,
+                                              std::vector<messages::node_id>& out) const {
+    sources(member, {1}, out);
+    return kind() == "ring" || kind() == "torus" || kind() == "hypercube" || kind() == "regular" ||
+           kind() == "edges";
   }
 };
 

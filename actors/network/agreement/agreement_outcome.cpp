@@ -14,8 +14,8 @@ void append_listed(std::string& list, const std::string& item) {
 
 void warn_of_sites(const plan& run, const signed_result& agreed, run_result& result) {
   const auto& rounds = run.options.rounds;
-  const bool needs_all =
-      rounds.mode != round_mode::asynchronous && rounds.quorum >= 1 && rounds.sample >= 1;
+  const bool needs_all = rounds.mode != round_mode::asynchronous && rounds.quorum >= 1 &&
+                         rounds.sample >= 1 && run.graph->kind() != "pairs";
   const auto& sites = agreed.record.sites;
   const auto most = std::ranges::max(sites, {}, &site_record::rounds).rounds;
   const auto is_uncounted = uncounted_sites(run, sites);
@@ -47,16 +47,22 @@ void warn_of_sites(const plan& run, const signed_result& agreed, run_result& res
     result.warn(run_cause::no_agreement, "hosts have signed for another model: " + dissenters);
 }
 
-/// Among peers, the record also counts the rounds in which a site used only its own update.
+/// With an older release, the record also counts the rounds in which only a site itself used its
+/// update.
 void warn_of_isolation(const plan& run, const host_table& hosts, run_result& result) {
   if (run.graph->aggregators() > 0 || run.buckets) return;  // a bucket's mean hides its senders
   const auto reports = hosts.statements(&host_table::entry::report);
   std::string isolated;
+  const auto& sites = result.agreed->record.sites;
   for (const auto& site : reports) {
     const auto accepted_by = [&](const host_statement& one) {
       return one.record->sites[site.host].rounds > 0;
     };
-    if (reports.size() > 1 && accepted_by(site) && std::ranges::count_if(reports, accepted_by) == 1)
+    const bool is_unused =
+        hosts.counts_usage()
+            ? site.weight > 0 && sites[site.host].rounds == 0
+            : accepted_by(site) && std::ranges::count_if(reports, accepted_by) == 1;
+    if (reports.size() > 1 && is_unused)
       append_listed(isolated, run.options.hosts.list[site.host].name);
   }
   if (isolated.empty()) return;
@@ -79,12 +85,16 @@ std::string lack_of_support(const plan& run, const host_table& hosts, const agre
   };
   // A host that has left may have returned to those that do not confirm, if there are any.
   bool unanimous = true;
-  for (std::size_t i = 0; i < hosts.size(); ++i)
-    unanimous = unanimous && (hosts.weight(i) == 0 || hosts[i].withdrawn || confirms(i));
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    const bool has_left =
+        hosts[i].withdrawn || (hosts[i].stopped && !run.options.hosts.needs_majority());
+    unanimous = unanimous && (hosts.weight(i) == 0 || has_left || confirms(i));
+  }
   if (unanimous) return {};
   // These settings ask that a part of the swarm goes on by itself.
   const auto& rounds = run.options.rounds;
-  const bool parts_go_on = rounds.quorum <= 0.5 || rounds.mode == round_mode::asynchronous;
+  const bool parts_go_on = !run.options.hosts.needs_majority() &&
+                           (rounds.quorum <= 0.5 || rounds.mode == round_mode::asynchronous);
   std::string others;
   bool is_any_slow = false;
   for (std::size_t i = 0; i < hosts.size(); ++i) {

@@ -6,6 +6,7 @@
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "messages/text/hexadecimal.hpp"
+#include "messages/types/blake3.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 #include "optimizers/privacy/ledger/ledger_text.hpp"
 
@@ -14,6 +15,27 @@ namespace starling::actors {
 namespace {
 
 constexpr std::size_t flooded_hosts_max = 32;  // passing on costs the square of it
+constexpr std::size_t key_prefix_digits = 8;
+constexpr auto usage_period = std::chrono::milliseconds(250);
+
+/// Nobody without this host's secret key can test a guess of the data against it.
+std::string data_mark_of(const plan& run) {
+  const auto& notes = run.checkpoint_notes;
+  if (!run.agreement->key || !notes.contains("labels")) return {};
+  const auto text = "starling/data mark/1\n" + notes.at("labels") + notes.at("inputs");
+  const auto signature = run.agreement->key->sign(std::as_bytes(std::span(text)));
+  return messages::to_hex(run.agreement->key->public_key().bytes().first(key_prefix_digits / 2)) +
+         messages::to_hex(messages::blake3(signature.bytes())).substr(0, 32);
+}
+
+std::string usage_note(const std::string& host, std::size_t layer) {
+  return (layer == 0 ? "" : "layer " + std::to_string(layer + 1) + ' ') + "used rounds of " + host;
+}
+
+std::string hash_of_record(const agreed_record& record) {
+  const auto bytes = record_bytes(record);
+  return messages::to_hex(messages::blake3(std::as_bytes(std::span(bytes))));
+}
 
 std::string protections_of(const plan& run) {
   const auto& privacy = run.options.privacy;
@@ -33,7 +55,9 @@ host_table::host_table(std::shared_ptr<const plan> shared)
     : plan_(std::move(shared)),
       here_(plan_->home->here()),
       entries_(plan_->home->hosts()),
-      nonce_(plan_->agreement->nonce) {
+      nonce_(plan_->agreement->nonce),
+      usage_(plan_),
+      data_mark_(data_mark_of(*plan_)) {
   if (!plan_->resumed) return;
   established_ = messages::is_lowercase_hex(plan_->resumed->note("nonce"), 32);
   if (established_) nonce_ = plan_->resumed->note("nonce");
@@ -47,6 +71,19 @@ void host_table::load(const std::map<std::string, std::string>& notes) {
     std::uint64_t rounds = 0;
     std::uint64_t last = 0;
     if (found != notes.end()) std::istringstream(found->second) >> rounds >> last;
+    const auto& name = plan_->options.hosts.list[i].name;
+    const auto used = notes.find(usage_note(name, 0));
+    auto known = used == notes.end() ? round_set() : round_set::from_text(used->second);
+    // An earlier release has saved only their number and the last.
+    if (used == notes.end() && rounds > 0 && rounds <= last) known.insert(last - rounds + 1, last);
+    usage_.add(i, known);
+    for (std::size_t layer = 1; layer < usage_.layers(); ++layer) {
+      const auto above = notes.find(usage_note(name, layer));
+      usage_.add(usage_.entry_of(i, layer),
+                 above == notes.end() ? known : round_set::from_text(above->second));
+    }
+    if (const auto mark = notes.find("data mark of " + name); mark != notes.end())
+      entries_[i].data_mark = mark->second;
     if (last < entries_[i].last_round) continue;
     entries_[i].rounds = rounds;
     entries_[i].last_round = last;
@@ -63,6 +100,10 @@ void host_table::save_into(std::map<std::string, std::string>& notes) const {
   for (std::size_t i = 0; i < size(); ++i) {
     notes["rounds of " + plan_->options.hosts.list[i].name] =
         std::to_string(entries_[i].rounds) + ' ' + std::to_string(entries_[i].last_round);
+    const auto& name = plan_->options.hosts.list[i].name;
+    for (std::size_t layer = 0; layer < usage_.layers(); ++layer)
+      notes[usage_note(name, layer)] = usage_.of(usage_.entry_of(i, layer)).to_text();
+    if (!entries_[i].data_mark.empty()) notes["data mark of " + name] = entries_[i].data_mark;
   }
 }
 
@@ -75,19 +116,97 @@ void host_table::count_senders(const member_report& report) {
   if (report.round.value > 1) established_ = true;
   if (std::exchange(owes_hello_, false)) introduce(std::nullopt);
   if (!report.failure.empty()) return;
+  count_usage_of(report);
   const auto nodes = plan_->graph->nodes();
   std::vector<std::uint8_t> accepted;  // by host
-  for (const auto sender : report.senders) {
-    if (sender.value >= nodes) continue;
-    const auto host = plan_->home->host_of(sender);
+  for (std::size_t i = 0; i < report.senders.size(); ++i) {
+    if (report.senders[i].value >= nodes) continue;
+    const auto host = plan_->home->host_of(report.senders[i]);
     count_round(host, report.round.value);
     accepted.resize(size());
-    accepted[host] = 1;
+    if (i >= report.trained_in.size() || report.trained_in[i].value > 0) accepted[host] = 1;
   }
   // The root counts too, because this host may be gone or have restarted when the run ends.
   if (report.member.value < nodes || plan_->home->root() == here_ || accepted.empty()) return;
   post({.what = agreement_message::senders, .number = report.round.value, .bytes = accepted},
        plan_->home->root());
+}
+
+/// A peer's own use of its update shows nothing, unless it is the only site.
+void host_table::count_usage_of(const member_report& report) {
+  const auto nodes = plan_->graph->nodes();
+  const bool is_peer = report.member.value < nodes;
+  if (is_peer && plan_->roster().observes(report.member)) return;
+  const bool is_alone = plan_->nodes_here() + plan_->roster().observers() == nodes;
+  for (std::size_t i = 0; i < report.senders.size(); ++i) {
+    auto round = i < report.trained_in.size() ? report.trained_in[i] : report.round;
+    if (round.value == 0) continue;
+    if (!is_peer) round = report.round;
+    if (report.senders[i].value >= nodes) {
+      if (!is_peer) usage_.add_branch(report.senders[i], round.value);
+      continue;
+    }
+    const auto host = plan_->home->host_of(report.senders[i]);
+    if (is_peer && host == here_ && !is_alone) continue;
+    round_set used;
+    used.insert(round.value, round.value);
+    usage_.add(host, used);
+  }
+}
+
+void host_table::share_usage(messages::time_point now) {
+  if (!usage_.has_news() || now < share_usage_at_) return;
+  share_usage_at_ = now + usage_period;
+  send_usage();
+}
+
+/// A peer tells each site what it has used of it, and the site tells all its neighbours. In a tree
+/// the root hears of all, and keeps copies with a few hosts.
+void host_table::send_usage() {
+  const auto news = usage_.take_news();
+  const bool is_tree = plan_->graph->aggregators() > 0;
+  if (is_tree && plan_->home->root() != here_) {
+    if (usage_.layers() < 3) return;  // `senders` has told the root of the lowest layer
+    agreement_message message{.what = agreement_message::usage};
+    for (const auto& [entry, rounds] : news)
+      message.used.push_back({static_cast<std::uint32_t>(entry), rounds});
+    return post(std::move(message), plan_->home->root());
+  }
+  auto recipients = is_tree ? 2 * plan_->liars_tolerated({plan_->options.rounds.max}) + 4 : size();
+  for (std::size_t step = 1; step < size() && recipients > 0; ++step) {
+    const auto host = (here_ + step) % size();
+    if (!entries_[host].connected || !plan_->presence->heals(host)) continue;
+    --recipients;
+    agreement_message message{.what = agreement_message::usage};
+    for (const auto& [site, rounds] : news) {
+      if (is_tree || site == here_ || site == host)
+        message.used.push_back({static_cast<std::uint32_t>(site), rounds});
+    }
+    if (!message.used.empty()) post(std::move(message), host);
+  }
+}
+
+std::optional<messages::time_point> host_table::next_deadline() const {
+  return usage_.has_news() ? std::optional(share_usage_at_) : std::nullopt;
+}
+
+bool host_table::counts_usage() const {
+  return !plan_->split && plan_->presence->all_heal() &&
+         std::ranges::all_of(
+             entries_, [](const entry& one) { return !one.report || one.report->counts_use; });
+}
+
+void host_table::count_usage(std::vector<site_record>& sites, std::uint64_t rounds) const {
+  if (!counts_usage()) return;
+  std::vector<usage_tally::claim> reports;
+  for (std::size_t i = 0; i < size(); ++i) {
+    if (entries_[i].report) reports.push_back({weight(i), entries_[i].report->used});
+  }
+  for (std::size_t i = 0; i < size(); ++i) {
+    sites[i].rounds = plan_->graph->aggregators() > 0 && plan_->home->root() == here_
+                          ? usage_.rounds_of(i).count(rounds)
+                          : usage_.count(i, reports, rounds);
+  }
 }
 
 void host_table::count_round(std::size_t host, std::uint64_t round) {
@@ -102,8 +221,13 @@ void host_table::count_below(std::size_t host, const agreement_message& message)
   const auto& home = *plan_->home;
   for (messages::node_id node{0}; node.value < plan_->graph->nodes(); ++node.value) {
     const auto above = plan_->graph->parent(node);
-    if (above && home.host_of(*above) == host && message.bytes[home.host_of(node)] != 0)
-      count_round(home.host_of(node), message.number);
+    if (!above || (home.host_of(*above) != host && home.first_host_of(*above) != host) ||
+        message.bytes[home.host_of(node)] == 0)
+      continue;
+    count_round(home.host_of(node), message.number);
+    round_set used;
+    if (message.number <= plan_->options.rounds.max) used.insert(message.number, message.number);
+    usage_.add(home.host_of(node), used);
   }
 }
 
@@ -112,7 +236,7 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
   if (event.what != host_event::kind::message) {
     from.connected = event.what == host_event::kind::connected;
     if (from.connected) {  // it may be a new process; if not, it repeats what it has said
-      from.withdrawn = from.overdue = false;
+      from.withdrawn = from.stopped = from.overdue = false;
       from.report.reset();
       from.signature.reset();
       introduce(event.host);
@@ -123,17 +247,70 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
   }
   auto message = decode_agreement(event.bytes, size());
   if (!message || event.host == here_) return std::nullopt;
+  const auto nonce_before = nonce_;
   if (std::pair(!message->established, message->nonce) < std::pair(!established_, nonce_) &&
       !plan_->options.hosts.list[event.host].is_seat()) {
     nonce_ = message->nonce;
     if (plan_->agreement) plan_->counters->run_id = std::make_shared<const std::string>(run_id());
     established_ = message->established;
   }
-  if (!std::exchange(from.spoke, true) && !from.connected) answer_newcomer();
+  const bool is_sparse = plan_->home->is_sparse();
+  if (!std::exchange(from.spoke, true) && !from.connected && !is_sparse) answer_newcomer();
+  for (std::size_t i = 0; is_sparse && nonce_ != nonce_before && i < size(); ++i) {
+    if (entries_[i].connected) post({.what = agreement_message::usage}, i);  // it carries the nonce
+  }
+  // With sparse links, a host keeps the counts of its neighbours only.
+  if (from.connected || !is_sparse)
+    usage_.hear(event.host, message->used, message->what != agreement_message::usage);
+  if (message->what == agreement_message::hello) hear_hello(event.host, *message);
+  if (!expand(event.host, *message)) return std::nullopt;
   if (message->what == agreement_message::progress && message->number <= from.chunks)
     return std::nullopt;
   note(event.host, *message);
   return message;
+}
+
+void host_table::hear_hello(std::size_t host, const agreement_message& hello) {
+  const auto is_of_same_key = [](const std::string& a, const std::string& b) {
+    return !a.empty() && a.substr(0, key_prefix_digits) == b.substr(0, key_prefix_digits);
+  };
+  if (!is_of_same_key(entries_[host].data_mark, hello.own_data))
+    entries_[host].data_mark = hello.own_data;
+  if (hello.established && is_of_same_key(data_mark_, hello.your_data) &&
+      data_mark_ != hello.your_data)
+    has_other_data_ = true;
+}
+
+bool host_table::expand(std::size_t host, agreement_message& message) {
+  if (message.record_hash.empty()) return true;
+  if (message.what == agreement_message::signature) {
+    auto& waiting = entries_[host].short_signature;
+    if (!waiting || waiting->number < message.number) waiting = message;
+    match_signatures();
+    return false;
+  }
+  for (const auto& listed : plan_->options.hosts.list)
+    message.record.sites.push_back({listed.name, listed.peer, 0, "absent"});
+  return true;
+}
+
+/// Hosts that have signed different records need them whole, to choose one.
+void host_table::match_signatures() {
+  const auto& own = entries_[here_].signature;
+  if (!own) return;
+  const auto& hash = own->record_hash;
+  for (std::size_t i = 0; i < size(); ++i) {
+    auto& waiting = entries_[i].short_signature;
+    if (!waiting) continue;
+    if (waiting->record_hash == hash) {
+      waiting->record = own->record;
+      note(i, *std::exchange(waiting, std::nullopt));
+    } else if (std::exchange(sent_whole_, own->number) != own->number) {
+      auto whole = *own;
+      whole.record_hash.clear();
+      post(std::move(whole), std::nullopt);
+    }
+  }
 }
 
 void host_table::note(std::size_t host, const agreement_message& message) {
@@ -141,7 +318,7 @@ void host_table::note(std::size_t host, const agreement_message& message) {
   switch (message.what) {
     case agreement_message::hello:
       from.rounds_max = message.number;
-      from.withdrawn = false;
+      from.withdrawn = from.stopped = false;
       if (from.report) return;
       break;
     case agreement_message::report:
@@ -149,11 +326,16 @@ void host_table::note(std::size_t host, const agreement_message& message) {
       from.report = message;
       break;
     case agreement_message::withdrawal:
+      // A host that expects to be back is treated like one that has crashed.
+      from.stopped = message.returns && host != here_;
+      if (from.stopped) return;
       from.withdrawn = true;
       from.signature.reset();
       break;
     case agreement_message::signature:
       if (!from.signature || from.signature->number < message.number) from.signature = message;
+      if (from.short_signature && from.short_signature->number <= message.number)
+        from.short_signature.reset();
       return;
     case agreement_message::senders:
       return count_below(host, message);
@@ -189,6 +371,12 @@ void host_table::introduce(std::optional<std::size_t> to) {
   if (!hosts[here_].gateway.empty()) to.reset();
   agreement_message hello{agreement_message::hello, plan_->options.rounds.max};
   if (plan_->privacy && hosts[here_].nodes > 0) add_privacy(plan_->privacy->forecast(), hello);
+  hello.used = usage_.all();
+  hello.own_data = data_mark_;
+  if (to) hello.your_data = entries_[*to].data_mark;
+  // With sparse links a hello stays with the neighbour, unless all need its forecast.
+  if (plan_->home->is_sparse() && plan_->privacy && !std::exchange(has_flooded_hello_, true))
+    owes_hello_ = true;
   post(hello, to);
   if (own.report) post(*own.report, to);
   if (own.signature) post(*own.signature, to);
@@ -196,17 +384,26 @@ void host_table::introduce(std::optional<std::size_t> to) {
 }
 
 void host_table::send(agreement_message message, std::optional<std::size_t> to) {
+  const bool has_record = message.what == agreement_message::report ||
+                          message.what == agreement_message::signature ||
+                          message.what == agreement_message::withdrawal;
+  if (has_record && usage_.has_news()) send_usage();
+  if (has_record && plan_->home->is_sparse()) message.record_hash = hash_of_record(message.record);
   note(here_, message);
+  const bool is_signature = message.what == agreement_message::signature;
   post(std::move(message), to);
+  if (is_signature) match_signatures();
 }
 
 void host_table::post(agreement_message message, std::optional<std::size_t> to) {
   message.nonce = nonce_;
   message.established = established_;
+  if (!message.record_hash.empty()) message.record.sites.clear();
   auto bytes = encode_agreement(message);
   if (to && entries_[*to].connected) return outbox_.push_back({to, std::move(bytes)});
   if (message.what >= agreement_message::request && message.what <= agreement_message::senders)
     return;
+  if (message.what == agreement_message::usage) return;
   const auto& hosts = plan_->options.hosts.list;
   for (std::size_t i = 0; i < size() && !hosts[here_].is_seat(); ++i) {
     if (i == here_ || entries_[i].connected || entries_[i].withdrawn || hosts[i].is_seat())
@@ -225,7 +422,7 @@ std::size_t host_table::weight(std::size_t host) const {
 }
 
 bool host_table::is_upgraded(std::size_t host) const {
-  return host == here_ || entries_[host].spoke ||
+  return host == here_ || entries_[host].spoke || plan_->home->is_sparse() ||
          plan_->presence->protocol(host) >= host_protocol::v3;
 }
 
@@ -236,6 +433,7 @@ bool host_table::is_older(std::size_t host) const {
 bool host_table::is_reachable(std::size_t host) const {
   if (host == here_ || !is_upgraded(host) || entries_[host].withdrawn) return false;
   if (plan_->home->speaks_with(host)) return entries_[host].connected;
+  if (plan_->home->is_sparse()) return !plan_->presence->gone(host);
   const auto& hosts = plan_->options.hosts.list;
   const auto& way = hosts[here_].gateway.empty() ? hosts[host].gateway : hosts[here_].gateway;
   const auto gateway = std::ranges::find(hosts, way, &host_options::name);
@@ -281,13 +479,16 @@ agreement_message host_table::own_report(const run_result& result) const {
                    protections_of(*plan_)};
   if (plan_->privacy) add_privacy(plan_->privacy->summary(), report);
   if (plan_->privacy && plan_->privacy->refusal()) report.number = 1;
+  report.used = usage_.all();
+  report.counts_use = true;
   for (std::size_t i = 0; i < size(); ++i) {
     const auto& host = plan_->options.hosts.list[i];
     const bool there = result.succeeded() && (i == here_ || is_reachable(i));
-    report.record.sites.push_back({host.name, host.peer, entries_[i].rounds,
-                                   is_older(i) ? "older release"
-                                   : there     ? "finished"
-                                               : "absent"});
+    report.record.sites.push_back(
+        {host.name, host.peer, counts_usage() ? usage_.rounds_of(i).count() : entries_[i].rounds,
+         is_older(i) ? "older release"
+         : there     ? "finished"
+                     : "absent"});
   }
   return report;
 }

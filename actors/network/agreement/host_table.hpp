@@ -11,6 +11,7 @@
 #include "actors/core/reports/member_report.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "actors/network/agreement/record_choice.hpp"
+#include "actors/network/agreement/usage_tally.hpp"
 
 namespace starling::actors {
 
@@ -21,6 +22,7 @@ class host_table {
     bool connected = false;
     bool spoke = false;
     bool withdrawn = false;
+    bool stopped = false;   ///< It has said goodbye, and expects to be back.
     bool overdue = false;   ///< It has missed a deadline, and is not waited for until it reports.
     bool expected = false;  ///< It was there to the end, so it is awaited without a connection.
     std::uint64_t rounds_max = 0;
@@ -31,7 +33,9 @@ class host_table {
     std::optional<agreement_message> report{};
     std::optional<agreement_message> signature{};
     std::optional<agreement_message> figures{};
-    std::uint64_t chunks = 0;  ///< Its latest progress.
+    std::uint64_t chunks = 0;                            ///< Its latest progress.
+    std::optional<agreement_message> short_signature{};  ///< Until this host has the same record.
+    std::string data_mark{};  ///< The first `agreement_message::own_data` of this run.
   };
 
   explicit host_table(std::shared_ptr<const plan> shared);
@@ -40,6 +44,14 @@ class host_table {
   std::optional<agreement_message> hear(const host_event& event);
   void count_senders(const member_report& report);
 
+  /// Tells the others of the updates that were used, a few times a second.
+  void share_usage(messages::time_point now);
+  [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
+  /// Replaces the counts of `sites` by those that the reports show, if all hosts have such counts.
+  void count_usage(std::vector<site_record>& sites, std::uint64_t rounds) const;
+  [[nodiscard]] bool counts_usage() const;
+  /// Whether the run began with other data here than this process has.
+  [[nodiscard]] bool has_other_data() const { return has_other_data_; }
   /// To one host, or to all. A report, signature or withdrawal is also this host's own entry.
   void send(agreement_message message, std::optional<std::size_t> to = std::nullopt);
   std::vector<host_message> take_messages() { return std::exchange(outbox_, {}); }
@@ -75,6 +87,12 @@ class host_table {
   void count_round(std::size_t host, std::uint64_t round);
   void count_below(std::size_t host, const agreement_message& message);
   void answer_newcomer();
+  void send_usage();
+  void hear_hello(std::size_t host, const agreement_message& hello);
+  /// Gives a short message its sites. False: it must wait for this host's own record.
+  bool expand(std::size_t host, agreement_message& message);
+  void match_signatures();
+  void count_usage_of(const member_report& report);
   void note(std::size_t host, const agreement_message& message);
   void introduce(std::optional<std::size_t> to);
   void post(agreement_message message, std::optional<std::size_t> to);
@@ -87,6 +105,12 @@ class host_table {
   bool owes_hello_ = false;
   bool established_ = false;
   std::vector<host_message> outbox_;
+  usage_tally usage_;
+  messages::time_point share_usage_at_{};
+  std::string data_mark_;
+  bool has_other_data_ = false;
+  bool has_flooded_hello_ = false;
+  std::uint64_t sent_whole_ = 0;  ///< The last attempt whose signature has gone out with its sites.
 };
 
 }  // namespace starling::actors

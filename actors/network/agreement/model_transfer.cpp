@@ -108,8 +108,13 @@ void model_transfer::take_chunk(download& into, const agreement_message& chunk,
   into.due = now;
   into.answered = true;
   if (chunk.bytes.empty() && now < into.retry_until) {
-    into.sources.push_back(into.sources.front());
-    into.due = now + retry_after;
+    // With sparse links the nearest source has it first, and many downloads wait at once.
+    const bool is_sparse = plan_->home->is_sparse();
+    const auto waits = std::min(++into.empty_answers, 10U);
+    const bool stays = is_sparse && into.empty_answers % 4 != 0;
+    into.sources.insert(stays ? into.sources.begin() : into.sources.end(),
+                        std::size_t{into.sources.front()});
+    into.due = now + retry_after * (is_sparse ? 2 * waits : 1);
   }
   if (chunk.bytes.size() !=
       std::min<std::uint64_t>(model_chunk_bytes, into.size - into.bytes.size()))

@@ -60,6 +60,7 @@ class model_transfer {
     std::vector<std::uint8_t> bytes{};
     /// The root is trusted to answer, and only it can see a large parcel on a link that has slowed.
     messages::time_point awaits_root_until{};
+    unsigned empty_answers = 0;
   };
 
   [[nodiscard]] std::string hash_of(const messages::tensor& model) const;

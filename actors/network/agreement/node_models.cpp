@@ -42,4 +42,18 @@ std::vector<bool> neighbour_hosts(const plan& run) {
   return is_neighbour;
 }
 
+void prefer_nearer(const std::vector<std::vector<std::size_t>>& links, std::size_t owner,
+                   std::deque<std::size_t>& sources) {
+  std::vector<std::size_t> distance(links.size(), links.size());
+  distance[owner] = 0;
+  for (std::deque open{owner}; !open.empty(); open.pop_front()) {
+    for (const auto next : links[open.front()]) {
+      if (distance[next] < links.size()) continue;
+      distance[next] = distance[open.front()] + 1;
+      open.push_back(next);
+    }
+  }
+  std::ranges::stable_sort(sources, {}, [&](std::size_t host) { return distance[host]; });
+}
+
 }  // namespace starling::actors

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <span>
 #include <vector>
 
@@ -19,5 +20,9 @@ void unpack_bundle(const messages::tensor& bundle, std::size_t count,
 
 /// By host: whether a node of it exchanges updates with one of this host. Without nodes here, all.
 std::vector<bool> neighbour_hosts(const plan& run);
+
+/// Orders `sources` by their distance to `owner` along `links`.
+void prefer_nearer(const std::vector<std::vector<std::size_t>>& links, std::size_t owner,
+                   std::deque<std::size_t>& sources);
 
 }  // namespace starling::actors

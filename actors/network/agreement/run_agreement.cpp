@@ -7,6 +7,7 @@
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/agreement_outcome.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
+#include "messages/types/timer_table.hpp"
 
 namespace starling::actors {
 
@@ -17,6 +18,13 @@ namespace {
 bool has_spent_privacy_budget(const plan& run) {
   const auto refusal = run.privacy ? run.privacy->refusal() : std::nullopt;
   return refusal && refusal->cause == optimizers::ledger_error::kind::over_budget;
+}
+
+/// A host's model combines those of its nodes, so half of them are enough to corrupt it.
+std::vector<host_statement> weighted_for_model(const plan& run, std::vector<host_statement> all) {
+  if (!has_one_model(run) || run.liars_tolerated({run.options.rounds.max}) == 0) return all;
+  for (auto& one : all) one.weight = (one.weight + 1) / 2;
+  return all;
 }
 
 bool stopped_early(const agreed_record& record) {
@@ -177,6 +185,8 @@ void run_agreement::finish(const run_result& own, bool behind, time_point now) {
 void run_agreement::withdraw() {
   auto message = hosts_.own_report(own_);
   message.what = agreement_message::withdrawal;
+  message.returns =
+      (own_.stopped_by == stop_reason::interrupted || aborted_) && plan_->presence->will_return();
   record_ = message.record;
   hosts_.send(std::move(message));
   phase_ = phase::done;
@@ -225,12 +235,15 @@ bool run_agreement::await_hosts(bool (*has_spoken)(const run_agreement&, const h
 void run_agreement::step(time_point now) {
   models_.wake(now);
   find_root();
+  hosts_.share_usage(now);
+  // Hosts that are too few wait for the others here as they would in a round.
+  if (phase_ == phase::reporting && is_held()) due_ = now + plan_->options.hosts.finish_within;
   if (phase_ == phase::training) watch_others(now);
   const bool undecided = root_ && await_root(root_ == here_ ? term_ && term_->result_agreed
                                                             : hosts_[*root_].report.has_value());
   // A leaf reports after the root, so that its epsilon covers all that the root has used.
   if (!undecided && phase_ == phase::reporting && !reported_ &&
-      !(follows_root() && await_decision(now))) {
+      !(follows_root() && (is_held() || await_decision(now)))) {
     auto report = hosts_.own_report(own_);
     report.record.model_hash = own_.model_hash;
     if (plan_->options.hosts.agree_on_model) report.bytes = encode_offer(offer_);
@@ -244,7 +257,7 @@ void run_agreement::step(time_point now) {
     return &other != &self.hosts_[*self.root_] || other.signature.has_value();
   };
   const bool unconfirmed = undecided || await_root(!follows_root() || hosts_[*root_].signature);
-  if (!unconfirmed && phase_ == phase::reporting && !await_decision(now) &&
+  if (!unconfirmed && phase_ == phase::reporting && !is_held() && !await_decision(now) &&
       !await_hosts(has_reported, now))
     choose(now);
   for (bool again = true; again;) {
@@ -259,12 +272,17 @@ void run_agreement::step(time_point now) {
 
 std::optional<time_point> run_agreement::next_deadline() const {
   if (done() || phase_ == phase::evaluating) return std::nullopt;
-  return phase_ == phase::fetching ? models_.next_deadline() : due_;
+  return messages::earlier(phase_ == phase::fetching ? models_.next_deadline() : due_,
+                           hosts_.next_deadline());
+}
+
+bool run_agreement::is_held() const {
+  return !aborted_ && plan_->options.hosts.needs_majority() && plan_->presence->held();
 }
 
 void run_agreement::choose(time_point now) {
   phase_ = phase::fetching;
-  const auto all = candidates();
+  const auto all = weighted_for_model(*plan_, candidates());
   if (const auto replica = plan_->presence->replica.load(); replica && replica->stopped_by)
     models_.hold(replica->model);
   const auto own = hosts_.own_report(own_).record;
@@ -288,6 +306,7 @@ void run_agreement::choose(time_point now) {
     record_.epsilon = hosts_.largest_privacy(record_.rounds).first;
     record_.sites =
         merged_sites(*plan_, hosts_.statements(&host_table::entry::report), record_.rounds);
+    hosts_.count_usage(record_.sites, record_.rounds);
   }
   record_.protections = own.protections;
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
@@ -319,7 +338,7 @@ void run_agreement::fetch(const std::string& hash, time_point now) {
 void run_agreement::sign(time_point now) {
   if (combines_nodes_ && attempt_ == 0 && !combine_bundles()) return withdraw();
   if (one_model_ && record_.model_hash.empty()) {
-    const auto all = candidates();
+    const auto all = weighted_for_model(*plan_, candidates());
     const auto liars = liars_among(*plan_, all);
     std::vector<messages::tensor> fetched;
     for (const auto& one : all) {
@@ -395,6 +414,11 @@ void run_agreement::complete(run_result& result) const {
     std::erase_if(result.per_round, [&](const auto& one) { return one.round > result.rounds; });
   }
   add_record(*plan_, hosts_, record_, result);
+  if (hosts_.has_other_data()) {
+    result.warn(run_cause::data_changed, "this host has joined run " + record_.run_id +
+                                             ", which began with other training data here; "
+                                             "to begin anew, delete the checkpoints of all hosts");
+  }
   if (agreed && plan_->options.hosts.agree_on_model) add_swarm_model(result);
   if (root_candidates_.empty() ||
       (plan_->home->root() == root_candidates_.front() && !(term_ && term_->from)))

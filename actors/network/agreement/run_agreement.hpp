@@ -76,6 +76,7 @@ class run_agreement final : public result_agreement {
 
   void note_connection(const host_event& event, messages::time_point now);
   void find_root();
+  [[nodiscard]] bool is_held() const;
   bool await_root(bool ready);
   void watch_others(messages::time_point now);
   bool await_decision(messages::time_point now);

@@ -21,6 +21,7 @@ bool run_agreement::change_term(std::shared_ptr<const root_term> term) {
 
 void run_agreement::replicate(std::uint64_t round, const evaluated_round& best,
                               std::uint64_t without_improvement) {
+  if (!journal_.has(round)) return;  // the root has fetched the model of a later one
   auto state = journal_.take(round);
   state.best = best;
   state.without_improvement = without_improvement;

@@ -34,7 +34,16 @@ std::vector<std::string> run_agreement::hosts_without_key() const {
 }
 
 bool run_agreement::aims_at_one_model() const {
-  return one_model_ || (plan_->options.hosts.agree_on_model && hosts_without_key().empty());
+  if (one_model_ || !plan_->options.hosts.agree_on_model) return one_model_;
+  const auto names = hosts_without_key();
+  if (names.empty() || !plan_->heals()) return names.empty();
+  // Up to f hosts cannot prevent the model by leaving the key out.
+  std::size_t nodes = 0;
+  for (const auto& host : plan_->options.hosts.list) {
+    if (std::ranges::count(names, host.name) > 0) nodes += std::max<std::size_t>(host.nodes, 1);
+  }
+  return nodes <=
+         plan_->live.rules->at({plan_->options.rounds.max})->byzantine(plan_->graph->nodes());
 }
 
 /// This host's own size, or else the median claim.
@@ -50,10 +59,11 @@ void run_agreement::fetch_bundles(time_point now) {
   combines_nodes_ = true;
   progress_told_ = now;
   for (const auto& one : candidates()) {
-    const auto offer = offer_in(*hosts_[one.host].report).value();
+    const auto offer = offer_in(*hosts_[one.host].report).value_or(bundle_offer{});
     if (offer.count == 0 || offer.count > one.weight) continue;
     offers_.push_back(offer);
     auto sources = reachable_neighbours();
+    if (plan_->home->is_sparse()) prefer_nearer(plan_->home->links(), one.host, sources);
     if (std::erase(sources, one.host) > 0) sources.push_front(one.host);
     models_.fetch_bundle(offer.hash, offer.count, model_bytes(), std::move(sources), now);
   }
@@ -61,9 +71,15 @@ void run_agreement::fetch_bundles(time_point now) {
 
 std::deque<std::size_t> run_agreement::reachable_neighbours() {
   if (is_neighbour_.empty()) is_neighbour_ = neighbour_hosts(*plan_);
+  // A host that is lost, or does not take part, may leave the topology in pieces.
+  bool asks_all = plan_->home->is_sparse() || !hosts_without_key().empty();
+  for (std::size_t i = 0; i < hosts_.size(); ++i)
+    asks_all = asks_all ||
+               (i != here_ && hosts_.weight(i) > 0 && !(hosts_[i].connected && hosts_[i].report));
   std::deque<std::size_t> found;
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
-    if (is_neighbour_[i] && hosts_[i].connected && hosts_.is_reachable(i)) found.push_back(i);
+    if ((is_neighbour_[i] || asks_all) && hosts_[i].connected && hosts_.is_reachable(i))
+      found.push_back(i);
   }
   return found;
 }

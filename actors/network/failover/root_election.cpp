@@ -68,7 +68,7 @@ bool root_election::holds_best_surviving_state() const {
     const auto other = hosts_.find(one);
     return other != hosts_.end() && !other->second.leads && other->second.held <= me.held;
   });
-  if (!is_best || me.held > root_position{}) return is_best;
+  if (!is_best || me.held > root_position{} || how_.nodes_hold_model) return is_best;
   // Starting from nothing must not discard what most hosts have trained.
   const auto untrained = std::ranges::count_if(closed_, [this](const auto& one) {
     return one.second == 0 && how_.voters.contains(one.first) && hosts_.contains(one.first);

@@ -51,6 +51,7 @@ class root_election {
     std::set<std::size_t> voters;
     messages::duration silence_max{};
     root_status start{};
+    bool nodes_hold_model = false;  ///< A leader without a state takes the model from the nodes.
   };
 
   root_election(options how, messages::time_point now);

@@ -5,6 +5,7 @@
 
 #include "actors/core/checkpoint/resume.hpp"
 #include "actors/core/external/work_tracker.hpp"
+#include "actors/core/healing/state_fetch.hpp"
 #include "actors/core/reports/run_result.hpp"
 
 namespace starling::actors {
@@ -38,7 +39,9 @@ root_election::options election_of(const plan& run) {
   for (std::size_t i = 0; i < hosts.list.size(); ++i) {
     if (!hosts.list[i].is_seat() && hosts.list[i].gateway.empty()) how.voters.insert(i);
   }
-  if (run.resumed) how.start.confirmed.round = 1;  // nobody may start from nothing
+  how.nodes_hold_model = root_fetches_model(run);
+  if (run.resumed && !how.nodes_hold_model)
+    how.start.confirmed.round = 1;  // nobody may start from nothing
   if (run.resumed && resumes_root(run)) how.start.held.round = run.rounds_before();
   return how;
 }

@@ -22,6 +22,7 @@ class root_journal {
     if (is_root) (rounds_[report.round.value] = *report.replica).memories = memories_;
   }
 
+  [[nodiscard]] bool has(std::uint64_t round) const { return rounds_.contains(round); }
   /// The root must have reported the round.
   root_state take(std::uint64_t round) {
     auto state = std::move(rounds_.at(round));

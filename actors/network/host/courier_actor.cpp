@@ -25,7 +25,7 @@ courier_actor::courier_actor(caf::actor_config& config, std::size_t host,
       muster_(std::move(muster)),
       connector_(std::move(connector)) {
   core_.emplace(courier_context{wires_->shared, settings, host, this},
-                static_cast<bool>(connector_));
+                host < wires_->shared->home->here());
   set_down_handler([this](const caf::down_msg& what) {
     const auto which = connection_of(caf::actor_cast<caf::actor_control_block*>(what.source));
     if (connections_.erase(which) > 0) core_->closed(which);

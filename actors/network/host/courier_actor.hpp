@@ -14,7 +14,6 @@ namespace starling::actors {
 /// Runs a `courier`. A connection is the other host's courier, or the actor of a channel to it.
 class courier_actor : public courier_handle::base, actor_environment<courier_environment> {
  public:
-  /// `connector`: null where the other host connects.
   courier_actor(caf::actor_config& config, std::size_t host, std::shared_ptr<const wiring> wires,
                 const host_settings& settings, muster_handle muster, connector_handle connector);
 

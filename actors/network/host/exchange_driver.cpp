@@ -10,6 +10,7 @@
 #include "actors/network/host/host_driver.hpp"
 #include "actors/network/host/notice_actor.hpp"
 #include "actors/network/host/wire/admission.hpp"
+#include "actors/network/membership/host_lists.hpp"
 
 namespace starling::actors {
 
@@ -17,8 +18,27 @@ namespace {
 
 using heard = messages::result<messages::notices, std::string>;
 
-notice_terms terms_of(const swarm_options& o) {
+notice_terms earlier_terms(const std::string& swarm, const host_list& list) {
+  notice_terms terms{swarm};
+
+  for (const auto& host : list.hosts) {
+    const bool observes = host.role == static_cast<std::uint8_t>(host_role::observer);
+    terms.peers.push_back(host.peer);
+    terms.speaks.push_back(host.nodes > 0 && !observes && !host.is_seat());
+    terms.nodes.push_back(host.nodes);
+    terms.majority_of.push_back(!host.is_seat());
+  }
+
+  return terms;
+}
+
+notice_terms terms_of(const plan& run) {
+  const auto& o = run.options;
   notice_terms terms{o.name};
+  if (o.hosts.needs_majority())
+    terms.majority_of = earlier_terms(o.name, {.hosts = listed_hosts(o.hosts.list)}).majority_of;
+  for (std::size_t i = 0; run.lists && i + 1 < run.lists->all.size(); ++i)
+    terms.earlier.push_back(earlier_terms(o.name, run.lists->all[i]));
   for (const auto& host : o.hosts.list) {
     terms.peers.push_back(host.peer);
     terms.speaks.push_back(host.is_site());
@@ -50,7 +70,8 @@ messages::result<std::shared_ptr<const messages::notices>, std::string> exchange
     std::shared_ptr<const plan> shared, const host_settings& settings,
     std::vector<std::uint8_t> content, const std::atomic<bool>& interrupt) {
   const auto& o = shared->options;
-  notice_exchange what{notice_board(terms_of(o))};
+  if (settings.notices) return settings.notices;  // those of the run that this one resumes
+  notice_exchange what{.board = notice_board(terms_of(*shared)), .on_news = settings.on_news};
   if (!content.empty()) {
     auto own = notice_board::sign(o.name, shared->home->here(), std::move(content),
                                   settings.self->keys, microseconds_now());

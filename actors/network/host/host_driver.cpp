@@ -167,10 +167,9 @@ host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring
   wires->hosts.resize(shared.options.hosts.list.size());
   for (std::size_t i = 0; i < wires->hosts.size(); ++i) {
     if (!shared.home->speaks_with(i)) continue;
-    // Of two hosts the later one connects.
-    wires->hosts[i] =
-        spawn_actor<courier_actor>(*owner_, {actor_kind::courier}, i, wired, *settings_, muster_,
-                                   i < here ? connector_ : connector_handle{});
+
+    wires->hosts[i] = spawn_actor<courier_actor>(*owner_, {actor_kind::courier}, i, wired,
+                                                 *settings_, muster_, connector_);
   }
   reception_ = spawn_actor<reception_actor>(*owner_, {actor_kind::reception}, wired);
   if (!shared.options.hosts.list.front().membership.empty()) {

@@ -16,6 +16,9 @@ namespace starling::actors {
 
 namespace {
 
+/// The first rounds that close after a return are those that were missed.
+constexpr unsigned announcements = 3;
+
 posting_terms posting_terms_of(const swarm_options& options) {
   posting_terms terms{options.name, {}};
   for (const auto& host : options.hosts.list) terms.peers.push_back(host.peer);
@@ -32,7 +35,10 @@ host_session::host_session(muster_options options, std::shared_ptr<const plan> s
       io_(&io),
       muster_(options_, io.now()),
       others_(attendance_of(options_, *plan_)),
-      board_(posting_terms_of(plan_->options)) {
+      board_(posting_terms_of(plan_->options)),
+      healing_(plan_, settings_, io, others_, board_),
+      last_closed_(plan_->rounds_before()) {
+  if (healing_.follows_earlier_list()) muster_.follow_earlier_list();
   if (plan_->has_backup_roots()) failover_.emplace(plan_, io, settings_.on_news);
   arm(muster_.next_deadline());
 }
@@ -49,6 +55,10 @@ void host_session::hear(const host_line& line) {
   if (muster_.now() != muster::state::gathering) begin_repair(line.host);
   if (line.new_guest) others_.replace_guest(line.host);
   if (line.other_settings) muster_.reject(line.host);
+  if (!line.list.empty()) others_.runs_list(line.host, line.list);
+  if (line.connected) healing_.connected(line.host);
+  if (line.connected && muster_.now() == muster::state::running)
+    announcements_left_ = announcements;
   if (line.rejected) note(others_.rejected(line.host, now));
   note(line.connected ? others_.connected(line.host, now) : others_.lost(line.host, now));
   carry_out(line.connected ? muster_.connected(line.host, now) : muster_.lost(line.host, now));
@@ -58,8 +68,29 @@ void host_session::hear(const host_said& said) {
   if (plan_->program && said.what.phase == messages::host_phase::leaving)
     plan_->program->host_left(said.host);
   if (failover_) failover_->hear_round(said.host, said.what.round);
+  hear_status(said);
   note(others_.heard(said.host, said.what, io_->now()));
   carry_out(muster_.heard(said.host, said.what, io_->now()));
+}
+
+void host_session::hear_status(const host_said& said) {
+  if (!plan_->agreement || plan_->program) return;
+  const auto& name = options_.hosts[said.host];
+  if (!plan_->presence->heals(said.host)) {
+    if (said.what.phase == messages::host_phase::leaving) others_.expect_back(said.host);
+    if (!std::exchange(has_told_of_older_, true) && settings_.on_news) {
+      settings_.on_news(name,
+                        "runs an older release; until it is upgraded, lost hosts get no "
+                        "substitutes and returning ones fetch no state",
+                        run_cause::older_release);
+    }
+  }
+  if (muster_.now() != muster::state::gathering || said.what.round.value <= last_closed_ + 1 ||
+      plan_->presence->is_late.exchange(true))
+    return;
+  if (settings_.on_news)
+    settings_.on_news(name, "has closed round " + std::to_string(said.what.round.value) +
+                                "; this host joins that run");
 }
 
 void host_session::hear(host_proposed what) {
@@ -72,12 +103,18 @@ void host_session::hear(const host_called& /*what*/) {
 
 void host_session::closed(messages::round_number round) {
   others_.closed(round);
+  last_closed_ = round.value;
+  if (announcements_left_ > 0 && !announce_at_ && plan_->heals())
+    arm(announce_at_ = io_->now() + std::chrono::milliseconds(100));
   report_work_at_.clear();
   claimed_.clear();
   carry_out(muster_.closed(round));
 }
 
 void host_session::finish(swarm_done how) {
+  is_stopping_ = how.leaving && others_.given_up().empty() && plan_->agreement && !plan_->program &&
+                 muster_.now() != muster::state::failed && plan_->presence->will_return();
+  if (is_stopping_) healing_.say_stopping();
   others_.finish();
   tell_result(std::move(how.result));
   carry_out(muster_.finish(how.leaving, io_->now()));
@@ -93,7 +130,7 @@ void host_session::begin_repair(std::size_t host) {
 void host_session::follow_root() {
   if (!failover_ || departed_) return;
   auto news = failover_->step(muster_.now() == muster::state::running);
-  if (news.new_term) note(others_.move_root(attendance_of(options_, *plan_).above, io_->now()));
+  if (news.new_term) note(others_.move_root(attendance_of(options_, *plan_), io_->now()));
   if (news.new_term || news.agreed) {
     io_->to_monitor({plan_->home->root(), host_event::kind::root});
     io_->wake_members(false, news.new_term);
@@ -152,6 +189,12 @@ void host_session::hear(host_posted said) {
     if (failover_) failover_->hear(said);
     return follow_root();
   }
+  if (what.topic == healing_topic) {
+    if (healing_.is_known(what)) return;
+    note(healing_.hear(said));
+    if (healing_.follows_earlier_list()) muster_.follow_earlier_list();
+    return carry_out({});
+  }
   if (const auto activity = activity_in(what)) {
     if (activity == host_activity::run) return;
     return io_->to_courier(said.host, announcement_of(host_activity::run));
@@ -188,9 +231,19 @@ void host_session::hear(host_posted said) {
   const bool is_hub = hosts.peers_max > 0 ||
                       (plan_->graph->aggregators() > 0 && !options_.parent) ||
                       plan_->home->root() == options_.here;
-  if (what.hops == 0 || (!is_hub && is_activity)) return;
+  if (what.hops == 0 || (is_activity && !(options_.sparse ? relays_activity() : is_hub))) return;
   --what.hops;
   pass_on(what, said.host, what.host);
+}
+
+/// During the run each host waits for its neighbours. At its end, all wait for the slowest.
+bool host_session::relays_activity() {
+  const auto now = io_->now();
+  if (last_closed_ != plan_->last_round() ||
+      now < relayed_at_ + plan_->options.hosts.silence_max / 2)
+    return false;
+  relayed_at_ = now;
+  return true;
 }
 
 void host_session::pass_on(const messages::posting& what, std::size_t from, std::size_t author) {
@@ -215,6 +268,13 @@ void host_session::wake() {
   const auto now = io_->now();
   if (armed_ && now >= *armed_) armed_.reset();
   note(others_.wake(now));
+  if (muster_.now() <= muster::state::running) note(healing_.wake());
+  if (announce_at_ && now >= *announce_at_) {
+    announce_at_.reset();
+    --announcements_left_;
+    if (muster_.now() == muster::state::running) carry_out(muster_.announce());
+  }
+  arm(announce_at_);
   // A host that is done keeps answering while a member of another is still working.
   const bool due = muster_.now() == muster::state::finishing && now >= *muster_.next_deadline();
   if (due && any_working(*plan_)) carry_out(muster_.finish(false, now));
@@ -223,15 +283,29 @@ void host_session::wake() {
 
 void host_session::carry_out(const muster::effects& todo) {
   for (const auto& [host, what] : todo.tell) {
-    io_->to_courier(host, tell_host{what});
+    // An older release takes a goodbye as final, and waits for a host that says none.
+    if (!is_stopping_ || plan_->presence->heals(host)) io_->to_courier(host, tell_host{what});
+  }
+  if (todo.waits && settings_.on_news) {
+    settings_.on_news(muster_.missing(), "needed to start; waiting for up to hosts.return_within",
+                      run_cause::hosts_missing);
   }
   if (todo.begin) {
-    for (std::size_t host = 0; todo.late && host < options_.hosts.size(); ++host)
+    for (std::size_t host = 0; (todo.late || plan_->resumed) && host < options_.hosts.size();
+         ++host)
       begin_repair(host);
+    if (todo.late) plan_->presence->is_late = true;
+    if (todo.late) announcements_left_ = announcements;
+    const auto news = others_.begin(io_->now());
+    share_presence();
     io_->wake_members(todo.late, false);
-    note(others_.begin(io_->now()));
+    note(news);
   }
   follow_root();
+  heal();
+  if (options_.sparse && muster_.now() == muster::state::gathering) {
+    if (const auto next = muster_.see(others_.reachable()); next.begin) return carry_out(next);
+  }
   using state = muster::state;
   const auto now = muster_.now();
   if ((now == state::over || now == state::failed) && !std::exchange(departed_, true)) {
@@ -244,21 +318,62 @@ void host_session::carry_out(const muster::effects& todo) {
   arm(muster_.next_deadline());
 }
 
-/// Those who wait for somebody look again at once where nobody has to be waited for any more.
-void host_session::note(const attendance::notices& news) {
+/// Returns whether anything has changed. An aggregator moves before its host counts as gone, or a
+/// round could close without its branch.
+bool host_session::share_presence() {
   auto& presence = *plan_->presence;
-  bool changed = presence.held() != others_.held();
-  presence.hold(others_.held(), lookout::connections);
+  bool changed = healing_.place_aggregators() || presence.held() != others_.held();
+  if (others_.held()) presence.hold(true, lookout::connections);
   for (std::size_t i = 0; i < options_.hosts.size(); ++i) {
     changed = changed || presence.gone(i) != others_.gone(i);
     presence.set_gone(i, others_.gone(i), lookout::connections);
   }
+  presence.hold(others_.held(), lookout::connections);
+  return changed;
+}
+
+/// Those who wait for somebody look again at once where nobody has to be waited for any more.
+void host_session::note(const attendance::notices& news) {
+  const bool changed = share_presence();
   for (const auto& [hosts, what, cause] : news) {
     if (settings_.on_news) settings_.on_news(hosts, what, cause);
   }
   if (!others_.given_up().empty()) return io_->interrupt();
-  if (changed) io_->wake_members(false, false);  // wakes those who have begun
+  // With sparse links, reports change what is known long before the run begins.
+  if (changed && (muster_.now() != muster::state::gathering || plan_->graph->aggregators() > 0))
+    io_->wake_members(false, false);  // wakes those who have begun
+  if (changed) explain_healing();
+  heal();
   arm(others_.next_deadline());
+}
+
+void host_session::heal() {
+  if (muster_.now() > muster::state::running) return;
+  healing_.publish(muster_.has_met_neighbours());
+  // After the last round the hosts agree on the result under the list that they have, if they can.
+  if (!others_.held()) enough_at_ = io_->now();
+  const bool is_ending = last_closed_ == plan_->last_round() &&
+                         io_->now() < enough_at_ + plan_->options.hosts.finish_within;
+  if (!is_ending && healing_.take_list_change()) return io_->interrupt();
+  const bool waits = others_.held() || others_.waits_above();
+  if (!std::exchange(was_waiting_, waits) && waits)
+    io_->to_monitor({options_.here, host_event::kind::waiting});
+  arm(healing_.next_deadline());
+}
+
+void host_session::explain_healing() {
+  const auto& run = *plan_;
+  if (has_explained_ || !run.heals() || !run.presence->any_gone() || others_.held() ||
+      !settings_.on_news || run.graph->aggregators() > 0 ||
+      run.graph->links({0}) + 1 >= run.graph->nodes())
+    return;
+  has_explained_ = true;
+  const bool defends = run.liars_tolerated({run.rounds_before() + 1}) > 0;
+  settings_.on_news(options_.hosts[options_.here],
+                    std::string("its nodes take substitutes for the neighbours that are gone") +
+                        (defends ? "; aggregation.byzantine now bounds the liars in the whole "
+                                   "swarm, and not in each neighbourhood"
+                                 : ""));
 }
 
 void host_session::arm(std::optional<messages::time_point> next) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/network/failover/root_failover.hpp"
+#include "actors/network/host/host_healing.hpp"
 #include "actors/network/host/muster.hpp"
 #include "actors/network/host/postings/posting_board.hpp"
 #include "actors/network/host/settings/host_notes.hpp"
@@ -48,7 +49,14 @@ class host_session {
  private:
   void carry_out(const muster::effects& todo);
   void note(const attendance::notices& news);
+  bool share_presence();
   void follow_root();
+  /// After each event: reports to the others, and acts on what they have reported.
+  void heal();
+  void explain_healing();
+  void hear_status(const host_said& said);
+  /// With sparse links: whether a report of activity is passed on.
+  bool relays_activity();
   void begin_repair(std::size_t host);
   [[nodiscard]] bool cosigns_with(std::size_t host) const;
   void send_cosign(std::size_t host, std::vector<std::uint8_t> message);
@@ -68,6 +76,7 @@ class host_session {
   muster muster_;
   attendance others_;
   posting_board board_;
+  host_healing healing_;
   std::optional<root_failover> failover_;
   std::optional<messages::time_point> armed_;
   std::map<std::size_t, messages::time_point> report_work_at_;  ///< By host, in this round.
@@ -82,6 +91,16 @@ class host_session {
   };
   std::map<std::size_t, claimed_work> claimed_;  ///< By host, in this round.
   bool departed_ = false;
+  bool is_stopping_ = false;  ///< It leaves, and expects to be back.
+  bool was_waiting_ = false;
+  messages::time_point enough_at_{};  ///< When the hosts were last known to be enough.
+  bool has_explained_ = false;
+  bool has_told_of_older_ = false;
+  std::uint64_t last_closed_ = 0;
+  /// After a late start or a lost connection: for how many rounds it tells all how far it is.
+  unsigned announcements_left_ = 0;
+  std::optional<messages::time_point> announce_at_;
+  messages::time_point relayed_at_{};
 };
 
 }  // namespace starling::actors

@@ -5,6 +5,7 @@
 
 #include "actors/core/plan/plan.hpp"
 #include "actors/network/host/wire/admission.hpp"
+#include "actors/network/membership/host_lists.hpp"
 
 namespace starling::actors {
 
@@ -22,22 +23,6 @@ std::optional<std::size_t> only_parent(const plan& shared) {
     parents.insert(shared.home->host_of(*shared.graph->parent({i})));
   }
   return parents.size() == 1 ? std::optional(*parents.begin()) : std::nullopt;
-}
-
-/// The fewest updates that some rule of the run can aggregate here; 0 where any number will do.
-std::size_t updates_needed(const plan& shared) {
-  const auto& rules = shared.live.rules;
-  if (!rules || shared.root_elsewhere()) return 0;
-  for (std::size_t n = 1; n <= shared.graph->nodes(); ++n) {
-    for (const auto from : rules->starts()) {
-      const auto rule = rules->at(from);
-      if (!rule->defends) return 0;
-      const auto made = rule->make();
-      if (n >= made->contributions_min(byzantine_among(*rule, *made, shared.live.terms, n)))
-        return n;
-    }
-  }
-  return 0;
 }
 
 }  // namespace
@@ -72,6 +57,10 @@ muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
   o.finish_within = hosts.finish_within;
   o.parent = only_parent(shared);
   o.resumed_from = {shared.rounds_before()};
+  o.rule = start_quorum_of(shared);
+  o.return_within = hosts.return_within;
+  o.sparse = shared.home->is_sparse();
+  o.follows_within = hosts.silence_max;
   return o;
 }
 
@@ -90,10 +79,24 @@ attendance_options attendance_of(const muster_options& muster, const plan& share
   }
   o.above.resize(hosts.list.size());
   const auto members = static_cast<std::uint32_t>(shared.graph->members());
+  const auto root = shared.home->root();
+  const auto home_of = [&](messages::node_id member) {
+    return shared.home->moves_with_root(member) ? root : shared.home->first_host_of(member);
+  };
+  for (std::size_t i = 0; i < hosts.list.size() && shared.heals() && root == o.here; ++i)
+    o.movable.push_back(i != root && shared.home->has_movable_aggregators(i));
+  o.moves_back_after = 6 * hosts.silence_max;
+  if (shared.graph->aggregators() == 0 && !shared.split) o.stalled_after = hosts.silence_max;
+  o.links = shared.home->links();
   for (std::uint32_t i = 0; i < members && shared.graph->aggregators() > 0; ++i) {
     const auto parent = shared.graph->parent({i});
-    if (!parent || !shared.lives_here({i}) || shared.lives_here(*parent)) continue;
-    o.above[shared.home->host_of(*parent)] = true;
+    if (!parent || home_of({i}) != o.here || home_of(*parent) == o.here) continue;
+    const auto host = home_of(*parent);
+    // The root's host takes over the aggregators that it lacks.
+    const bool can_move = shared.heals() && shared.home->has_movable_aggregators(host);
+    if (can_move && root == o.here) continue;
+    o.above[host] = true;
+    if (can_move && o.speaks_with[root]) o.fallback = root;
   }
   o.catches_up = shared.graph->aggregators() == 0 && !shared.votes() && !shared.buckets;
   o.has_backup_roots = shared.has_backup_roots();
@@ -103,10 +106,12 @@ attendance_options attendance_of(const muster_options& muster, const plan& share
     for (const auto candidate : shared.home->root_candidates(hosts)) o.above[candidate] = true;
   }
   o.quorum = shared.options.rounds.quorum;
-  o.nodes_min = updates_needed(shared);
+  o.nodes_min = shared.root_elsewhere() ? 0 : updates_needed(shared);
+  o.rule = quorum_of(shared);
+  if (shared.lists) o.list = shared.lists->latest().number;
   if (shared.votes()) o.voters_min = (shared.roster().voters() + shared.voting_liars()) / 2 + 1;
   o.waits = shared.options.rounds.mode != round_mode::asynchronous;
-  o.back_within = hosts.silence_max / 2;
+  o.back_within = hosts.silence_max / (o.rule.needs_majority() ? 10 : 2);
   o.return_within = hosts.return_within;
   return o;
 }
@@ -135,7 +140,7 @@ muster::effects muster::lost(std::size_t host, time_point /*now*/) {
   return out;
 }
 
-muster::effects muster::heard(std::size_t host, const host_status& what, time_point /*now*/) {
+muster::effects muster::heard(std::size_t host, const host_status& what, time_point now) {
   effects out;
   auto& from = peers_[host];
   const bool waited = !leaves_ready();
@@ -146,8 +151,14 @@ muster::effects muster::heard(std::size_t host, const host_status& what, time_po
   if (what.phase == host_phase::ready && begun && !from.counted) {
     out.tell.emplace_back(host, status(from));
   }
-  if (what.phase == host_phase::running && what.without_you && state_ == state::gathering) {
-    begin(true, out);
+
+  const bool is_running = what.phase == host_phase::running;
+  if (state_ == state::gathering && is_running && what.without_you) begin(true, out);
+  // A host that has begun has met the rule for all. The others may just be about to connect.
+  if (state_ == state::gathering && options_.rule.needs_majority() && !options_.leaf &&
+      (is_running || what.phase == host_phase::finished)) {
+    deadline_ = std::min(deadline_.value(), now + options_.follows_within);
+    follows_late_ = what.without_you;
   }
   look(out);
   return out;
@@ -189,11 +200,16 @@ muster::effects muster::wake(time_point now) {
     deadline_ = now + options_.start_within;  // its gateway decides
     return out;
   } else if (state_ == state::gathering) {
-    if (enough()) {
-      begin(false, out);
+    if (follows_late_ || enough()) {
+      begin(follows_late_.value_or(false), out);
     } else if (options_.parent && peers_[*options_.parent].connected &&
-               peers_[*options_.parent].phase <= host_phase::running) {
+               peers_[*options_.parent].phase <= host_phase::running &&
+               (is_overdue_ || !options_.rule.needs_majority())) {
       deadline_ = now + options_.start_within;  // it calls the nodes here, or leaves
+      return out;
+    } else if (options_.rule.needs_majority() && !std::exchange(is_overdue_, true)) {
+      deadline_ = now + options_.return_within;
+      out.waits = true;
       return out;
     } else {
       state_ = state::failed;
@@ -203,17 +219,43 @@ muster::effects muster::wake(time_point now) {
   return out;
 }
 
+muster::effects muster::see(host_set ready) {
+  effects out;
+  distant_ = std::move(ready);
+  look(out);
+  return out;
+}
+
+muster::effects muster::announce() const {
+  effects out;
+  tell_all(out);
+  return out;
+}
+
+bool muster::has_met_neighbours() const {
+  if (state_ != state::gathering || is_overdue_) return true;
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    if (options_.speaks_with[i] && !is_absent(i) && !(peers_[i].connected && peers_[i].phase))
+      return false;
+  }
+  return true;
+}
+
 bool muster::is_absent(std::size_t host) const {
   return std::ranges::find(options_.absent, host) != options_.absent.end();
 }
 
 bool muster::enough() const {
   if (options_.leaf) return false;
+  host_set ready(peers_.size());
   std::size_t sites = 0;
-  for (std::size_t i = 0; i < options_.sites.size(); ++i) {
-    if (i == options_.here || (peers_[i].connected && peers_[i].phase)) sites += options_.sites[i];
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    ready[i] = i == options_.here || (peers_[i].connected && peers_[i].phase) ||
+               (i < distant_.size() && distant_[i]);
+    if (ready[i] && i < options_.sites.size()) sites += options_.sites[i];
   }
   if (sites < options_.sites_min) return false;
+  if (options_.rule.needs_majority()) return options_.rule.is_met(ready);
   std::size_t here = options_.nodes[options_.here];
   std::size_t all = here;
   std::size_t rejected = 0;
@@ -235,11 +277,15 @@ std::string muster::missing() const {
   std::string never_met;
   std::string left;  // they may have given up on the others first
   for (std::size_t i = 0; i < peers_.size(); ++i) {
-    const bool there = peers_[i].connected && peers_[i].phase;
-    if (!options_.speaks_with[i] || is_seat(i) || there) continue;
+    const bool there =
+        (peers_[i].connected && peers_[i].phase) || (i < distant_.size() && distant_[i]);
+    if ((!options_.speaks_with[i] && !options_.sparse) || i == options_.here || is_seat(i) || there)
+      continue;
     auto& names = met_.contains(i) ? left : never_met;
     names += (names.empty() ? "" : ", ") + options_.hosts[i];
   }
+  if (never_met.empty() && left.empty() && options_.rule.majorities.size() > 1)
+    return "of an earlier list (provision --danger-force-removal does without them)";
   return never_met.empty() ? left : never_met;
 }
 
@@ -248,12 +294,17 @@ void muster::look(effects& out) {
   bool all = true;
   bool ended = true;
   for (std::size_t i = 0; i < peers_.size(); ++i) {
+    if (options_.sparse && i != options_.here && !is_absent(i))
+      all = all && i < distant_.size() && distant_[i];
     if (!options_.speaks_with[i]) continue;
     const auto& p = peers_[i];
     all = all && (is_seat(i) || is_absent(i) || (p.connected && p.phase.has_value()));
     const bool done = p.phase == host_phase::finished || p.phase == host_phase::leaving;
     ended = ended && (done || !p.connected);
   }
+  if (state_ == state::gathering && options_.rule.needs_majority() && !options_.leaf &&
+      (is_overdue_ || all))
+    all = enough() || (all && options_.absent.empty() && !follows_earlier_list_);
   if (state_ == state::gathering && all) begin(false, out);
   if (state_ == state::finishing && ended) {
     state_ = state::over;

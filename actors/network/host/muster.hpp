@@ -30,6 +30,10 @@ struct muster_options {
   /// The only host that this one needs: it has no aggregator, and its nodes' parent lives there.
   std::optional<std::size_t> parent{};
   messages::round_number resumed_from{};
+  host_quorum rule{};                  ///< If it needs a majority, it replaces `quorum`.
+  messages::duration return_within{};  ///< Then: how long to wait for it after `start_within`.
+  bool sparse = false;
+  messages::duration follows_within{};  ///< And once another host has begun.
 };
 
 struct plan;
@@ -53,6 +57,7 @@ class muster {
     bool late = false;   ///< … in a run that is under way: they listen first.
     /// What to tell whom.
     std::vector<std::pair<std::size_t, messages::host_status>> tell{};
+    bool waits = false;  ///< `start_within` has passed, and too few hosts are there.
   };
 
   muster(muster_options options, messages::time_point now);
@@ -68,6 +73,14 @@ class muster {
   /// The nodes here are done, or are to be: `leaving` does not wait for the others.
   effects finish(bool leaving, messages::time_point now);
   effects wake(messages::time_point now);
+  /// With sparse links: all hosts that are known to be ready.
+  effects see(host_set ready);
+  /// Some host has run an earlier list, so it is not enough that all hosts of this one are ready.
+  void follow_earlier_list() { follows_earlier_list_ = true; }
+  /// Tells all hosts again how far this one is.
+  [[nodiscard]] effects announce() const;
+  /// Whether it no longer waits for a host that it speaks with.
+  [[nodiscard]] bool has_met_neighbours() const;
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
   [[nodiscard]] state now() const { return state_; }
   /// Who is missing, by name: "b, c".
@@ -103,6 +116,11 @@ class muster {
   std::set<std::size_t> met_;
   state state_ = state::gathering;
   bool leaving_ = false;
+  bool is_overdue_ = false;
+  std::optional<bool>
+      follows_late_;  ///< Set once another host has begun: whether without this one.
+  bool follows_earlier_list_ = false;
+  host_set distant_;
   messages::round_number round_;
   std::optional<messages::time_point> deadline_;
 };

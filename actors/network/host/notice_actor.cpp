@@ -26,6 +26,7 @@ notice_actor::behavior_type notice_actor::make_behavior() {
         if (line.other_settings) what_.board.reject(line.host);
         if (!line.connected) {
           connected_.erase(line.host);
+          told_.erase(line.host);
         } else if (connected_.insert(line.host).second) {
           tell(line.host);
         }
@@ -41,23 +42,43 @@ notice_actor::behavior_type notice_actor::make_behavior() {
       [](const posting_wanted&) {},
       [](const host_called&) {},
       [this, deadline](wake_up) {  // one comes as soon as this host listens, too
-        if (clock().now() < deadline) return;
-        const auto tell_it = std::exchange(what_.done, nullptr);
-        if (!tell_it) return;
-        if (what_.board.has_quorum()) return tell_it(what_.board.all());
-        std::string names;
-        for (const std::size_t i : what_.board.missing()) {
-          names += (names.empty() ? "" : ", ") + wires_->shared->options.hosts.list[i].name;
-        }
-        tell_it(messages::failure{"no description has arrived of the data of " + names +
-                                  " (not reached within hosts.start_within, or rejected as "
-                                  "reported above); the others are too few for rounds.quorum or "
-                                  "hosts.minimum"});
+        if (clock().now() >= deadline) end_if_overdue(deadline);
       },
   };
 }
 
+/// Where a majority is needed, it waits for that as it would during the run.
+void notice_actor::end_if_overdue(messages::time_point deadline) {
+  const auto& run = *wires_->shared;
+  const auto& hosts = run.options.hosts;
+  auto there = connected_;
+  there.insert(run.home->here());
+  if (!what_.done) return;
+  if (what_.board.has_quorum(there)) return std::exchange(what_.done, nullptr)(what_.board.all());
+  if (hosts.needs_majority() && clock().now() < deadline + hosts.return_within) {
+    if (!std::exchange(is_overdue_, true) && what_.on_news)
+      what_.on_news(missing(), "needed to start; waiting for up to hosts.return_within",
+                    run_cause::hosts_missing);
+    return delayed_send(muster_handle(this), hosts.silence_max, wake_up{});
+  }
+  std::exchange(what_.done, nullptr)(messages::failure{
+      "no description has arrived of the data of " + missing() +
+      " (not reached within hosts.start_within, or rejected as reported above); the others are too "
+      "few for " +
+      (hosts.needs_majority() ? "a majority" : "rounds.quorum") + " or hosts.minimum"});
+}
+
+std::string notice_actor::missing() const {
+  std::string names;
+  for (const std::size_t i : what_.board.missing())
+    names += (names.empty() ? "" : ", ") + wires_->shared->options.hosts.list[i].name;
+  return names;
+}
+
 void notice_actor::hear(host_told_notices said) {
+  for (const auto& one : said.what.all) {
+    if (one.host < wires_->hosts.size()) told_[said.host][one.host] = one.time;
+  }
   const auto heard = what_.board.hear(std::move(said.what));
   for (const auto why : heard.refused) {
     count(wires_->shared->between_hosts->notices_refused[static_cast<std::size_t>(why)]);
@@ -70,7 +91,14 @@ void notice_actor::hear(host_told_notices said) {
 }
 
 void notice_actor::tell(std::size_t host) {
-  send(caf::actor_cast<courier_handle>(wires_->hosts[host]), what_.board.all());
+  const auto& known = what_.board.all();
+  messages::notices news{known.settled, {}};
+  for (const auto& one : known.all) {
+    const bool is_new = std::exchange(told_[host][one.host], one.time) != one.time;
+    if (is_new || known.settled || !wires_->shared->home->is_sparse()) news.all.push_back(one);
+  }
+  if (!news.all.empty() || known.all.empty())
+    send(caf::actor_cast<courier_handle>(wires_->hosts[host]), std::move(news));
 }
 
 void notice_actor::end_if_whole() {

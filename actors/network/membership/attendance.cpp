@@ -1,4 +1,5 @@
 #include "actors/network/membership/attendance.hpp"
+#include "messages/assertion.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -15,6 +16,9 @@ namespace {
 
 /// "60 s", "2.5 s".
 std::string in_seconds(messages::duration time) {
+  if (const auto hours = std::chrono::floor<std::chrono::hours>(time);
+      hours == time && hours.count() > 1)
+    return std::to_string(hours.count()) + " h";
   const auto tenths = std::chrono::duration_cast<std::chrono::milliseconds>(time).count() / 100;
   const auto rest = tenths % 10 == 0 ? "" : "." + std::to_string(tenths % 10);
   return std::to_string(tenths / 10) + rest + " s";
@@ -23,7 +27,9 @@ std::string in_seconds(messages::duration time) {
 }  // namespace
 
 attendance::attendance(attendance_options options)
-    : options_(std::move(options)), peers_(options_.hosts.size()) {}
+    : options_(std::move(options)), peers_(options_.hosts.size()) {
+  find_reachable();
+}
 
 attendance::notices attendance::begin(time_point now) {
   notices out;
@@ -44,7 +50,8 @@ attendance::notices attendance::connected(std::size_t host, time_point now) {
   notices out;
   auto& p = peers_[host];
   p.connected = true;
-  p.heard = p.done = p.left = p.finished = false;
+  p.heard = p.done = p.left = p.finished = p.stopped = false;
+  if (reachable_.empty()) p.report = {};
   p.gone_at.reset();
   p.returned = round_;
   judge(now, out);
@@ -56,9 +63,14 @@ attendance::notices attendance::lost(std::size_t host, time_point now) {
   auto& p = peers_[host];
   p.took_part = p.took_part || (running_ && p.connected && !p.gone);
   p.connected = p.heard = false;
-  if (running_ && !p.gone && p.done) {
+  if (running_ && !p.gone && p.report.stopping) {
+    p.stopped = true;
+    lose(host, "has left for now", out);
+  } else if (running_ && !p.gone && p.done) {
     p.left = true;
     lose(host, "is done", out);
+  } else if (running_ && !p.gone && options_.rule.needs_majority()) {
+    lose(host, "is gone", out, run_cause::host_lost);
   } else if (running_ && !p.gone) {
     miss(host, now, out);
   }
@@ -86,7 +98,8 @@ attendance::notices attendance::heard(std::size_t host, const host_status& what,
   p.heard = true;
   p.rejected = false;
   p.took_part = p.took_part || (!p.gone && what.phase != host_phase::ready);
-  p.done = what.phase == host_phase::finished || what.phase == host_phase::leaving;
+  const bool stops = what.phase == host_phase::leaving && p.report.stopping && !p.finished;
+  p.done = what.phase == host_phase::finished || (what.phase == host_phase::leaving && !stops);
   p.finished = p.finished || what.phase == host_phase::finished;
   const bool above = host < options_.above.size() && options_.above[host];
   if (above && running_ && !options_.has_backup_roots && round_.value > 0 &&
@@ -95,7 +108,10 @@ attendance::notices attendance::heard(std::size_t host, const host_status& what,
                                              std::to_string(round_.value) +
                                              "; if it is behind, its rounds are repeated here"});
   }
-  if (what.phase == host_phase::leaving) {
+  if (stops) {
+    p.stopped = true;
+    if (running_ && !p.gone) lose(host, "has left for now", out);
+  } else if (what.phase == host_phase::leaving) {
     p.left = true;
     if (running_ && !p.gone) lose(host, "has left", out);
   } else if (options_.catches_up && running_ && !p.gone && restarted &&
@@ -107,6 +123,132 @@ attendance::notices attendance::heard(std::size_t host, const host_status& what,
   }
   judge(now, out);
   return out;
+}
+
+attendance::notices attendance::heard(std::size_t host, const host_report& what, time_point now) {
+  notices out;
+  auto& p = peers_[host];
+  p.report = what;
+  p.has_reported = true;
+  if (!what.stored_list.empty()) p.stored_list = what.stored_list;
+  judge(now, out);
+  return out;
+}
+
+attendance::notices attendance::store_list(std::string label, std::vector<host_majority> majorities,
+                                           time_point now) {
+  STARLING_ASSERT(options_.rule.needs_majority() && !majorities.empty(),
+                  "a list changes without a majority rule");
+  stored_list_ = std::move(label);
+  options_.rule.majorities = std::move(majorities);
+  return wake(now);
+}
+
+bool attendance::may_change_list() const {
+  if (stored_list_.empty()) return false;
+  host_set stored(peers_.size());
+  for (std::size_t i = 0; i < peers_.size(); ++i)
+    stored[i] = i == options_.here || peers_[i].stored_list == stored_list_;
+  stored = options_.rule.with_leaves(std::move(stored));
+  const auto& all = options_.rule.majorities;
+  // A host that is new in the latest list can have no other.
+  return std::ranges::all_of(all, [&](const host_majority& one) {
+    return one.weight_of(stored) + (&one == &all.back() ? one.newcomers : 0) >= one.needed;
+  });
+}
+
+attendance::notices attendance::move_root(const attendance_options& options, time_point now) {
+  options_.movable = options.movable;
+  options_.fallback = options.fallback;
+  options_.nodes_min = options.nodes_min;
+  for (auto& p : peers_) p.moved = false;
+  return move_root(options.above, now);
+}
+
+host_report attendance::own_report() const {
+  host_report report{.stored_list = stored_list_};
+  for (std::uint32_t i = 0; i < peers_.size(); ++i) {
+    const auto& p = peers_[i];
+    if (p.moved) report.moved.push_back(i);
+    const bool is_linked = (p.connected && p.heard && !p.stopped && !p.left) || p.finished;
+    if (!reachable_.empty() && options_.speaks_with[i] && !is_linked)
+      report.unreachable.push_back(i);
+  }
+  if (has_announced_ && reachable_.empty()) report.awaited = missing_hosts();
+  return report;
+}
+
+/// A link counts unless either end denies it, so a liar can only cut its own.
+void attendance::find_reachable() {
+  if (options_.links.empty()) return;
+  const auto own = reachable_.empty() ? std::vector<std::uint32_t>() : own_report().unreachable;
+  const auto denies = [&](std::size_t host, std::size_t other) {
+    if (host == options_.here) return std::ranges::binary_search(own, other);
+    const auto& p = peers_[host];
+    return !p.has_reported || p.report.stopping ||
+           std::ranges::binary_search(p.report.unreachable, other);
+  };
+  reachable_.assign(peers_.size(), false);
+  reachable_[options_.here] = true;
+  for (std::vector open{options_.here}; !open.empty();) {
+    const auto host = open.back();
+    open.pop_back();
+    for (const auto next : options_.links[host]) {
+      if (reachable_[next] || denies(host, next) || denies(next, host)) continue;
+      reachable_[next] = true;
+      open.push_back(next);
+    }
+  }
+}
+
+/// They return only after a while, because each move costs a part of a round.
+void attendance::move_aggregators(time_point now, notices& out) {
+  for (std::size_t i = 0; i < options_.movable.size(); ++i) {
+    auto& p = peers_[i];
+    if (!options_.movable[i] || p.finished) continue;
+    if (!is_there(i)) {
+      p.moves_back_at.reset();
+      if (!std::exchange(p.moved, true))
+        out.push_back({options_.hosts[i], "the root takes over its aggregators"});
+    } else if (p.moved && !p.moves_back_at) {
+      p.moves_back_at = now + options_.moves_back_after;
+    } else if (p.moved && now >= *p.moves_back_at) {
+      p.moved = false;
+      p.moves_back_at.reset();
+      if (p.gone) welcome(i, out);
+      out.push_back({options_.hosts[i], "has its aggregators again"});
+    }
+  }
+}
+
+void attendance::follow_waiting_above(notices& out) {
+  const host_report* waiting = nullptr;
+  const bool has_root = options_.fallback && is_there(*options_.fallback);
+  for (std::size_t i = 0; i < options_.above.size(); ++i) {
+    const bool decides = has_root ? i == *options_.fallback : static_cast<bool>(options_.above[i]);
+    if (decides && is_there(i) && !peers_[i].report.awaited.empty()) waiting = &peers_[i].report;
+  }
+  if (std::exchange(waits_above_, waiting != nullptr) || waiting == nullptr) return;
+  out.push_back({names_of(waiting->awaited),
+                 "needed to continue; the hosts above this one are waiting",
+                 run_cause::hosts_missing});
+}
+
+/// A peer that reaches too few hosts sends nothing, although it is connected to this one. After a
+/// common wait, it first has the time to find the others again.
+void attendance::pass_over_waiting(time_point now, notices& out) {
+  for (std::size_t i = 0; i < peers_.size() && options_.stalled_after; ++i) {
+    auto& p = peers_[i];
+    if (held() || p.gone || !p.connected || p.report.awaited.empty() || is_needed(i)) {
+      p.stalled_at.reset();
+    } else if (!p.stalled_at) {
+      p.stalled_at = now + *options_.stalled_after;
+    } else if (now >= *p.stalled_at) {
+      p.stalled_at.reset();
+      p.returned = round_;
+      lose(i, "reaches too few hosts", out, run_cause::host_lost);
+    }
+  }
 }
 
 /// Whoever comes back from a long way behind is waited for once it works with the others.
@@ -133,13 +275,16 @@ std::optional<time_point> attendance::next_deadline() const {
   std::optional<time_point> first;
   if (held_since_) first = *held_since_ + options_.return_within;
   for (const auto& p : peers_) {
-    if (p.gone_at) first = std::min(first.value_or(*p.gone_at), *p.gone_at);
+    for (const auto& due : {p.gone_at, p.moves_back_at, p.stalled_at}) {
+      if (due) first = std::min(first.value_or(*due), *due);
+    }
   }
   return first;
 }
 
 void attendance::miss(std::size_t host, time_point now, notices& out) {
   peers_[host].gone_at = now + options_.back_within;
+  if (options_.rule.needs_majority()) return;
   out.push_back({options_.hosts[host], "no connection; its nodes are waited for, " +
                                            in_seconds(options_.back_within) + " at most"});
 }
@@ -158,19 +303,31 @@ void attendance::welcome(std::size_t host, notices& out) {
 }
 
 void attendance::judge(time_point now, notices& out) {
+  find_reachable();
   if (!running_ || !given_up_.empty()) return;
+  move_aggregators(now, out);
+  follow_waiting_above(out);
   for (std::size_t i = 0; i < peers_.size(); ++i) {
     if (peers_[i].gone && is_there(i) && is_needed(i)) welcome(i, out);
   }
   if (enough(false)) {
     held_since_.reset();
-    return;
+    has_announced_ = false;
+    return pass_over_waiting(now, out);
   }
   const bool hopeful = enough(true);
   const auto within = in_seconds(options_.return_within);
-  if (!held_since_) {
-    held_since_ = now;
-    out.clear();  // that they are gone is said with it
+  if (!held_since_) held_since_ = now;
+  pass_over_waiting(now, out);
+  // A host that has just begun is still connecting, which is no news.
+  const bool is_connecting =
+      options_.rule.needs_majority() &&
+      std::ranges::any_of(peers_, [](const peer& p) { return p.gone_at.has_value(); });
+  if (!is_connecting && !std::exchange(has_announced_, true)) {
+    // That they are gone is said with it.
+    std::erase_if(out, [this](const notice& one) {
+      return !options_.rule.needs_majority() || one.cause == run_cause::unspecified;
+    });
     if (hopeful) {
       out.push_back({missing(),
                      "needed to continue; waiting " + within +
@@ -189,12 +346,21 @@ void attendance::judge(time_point now, notices& out) {
 bool attendance::is_needed(std::size_t host) const {
   std::size_t others = 0;
   std::size_t sites = 0;
+  host_set awaited(peers_.size());
   for (std::size_t i = 0; i < peers_.size(); ++i) {
-    if (i != options_.here && (i == host || !options_.speaks_with[i] || peers_[i].gone)) continue;
+    const bool is_distant = !reachable_.empty() && !options_.speaks_with[i] && reachable_[i];
+    if (i != options_.here && !is_distant &&
+        (i == host || !options_.speaks_with[i] || peers_[i].gone))
+      continue;
+    awaited[i] = true;
     others += options_.nodes[i];
     if (i < options_.sites.size()) sites += options_.sites[i];
   }
-  const bool counts_sites = std::ranges::find(options_.above, true) == options_.above.end();
+  const auto& suffices = options_.rule.can_aggregate_everywhere
+                             ? options_.rule.can_aggregate_everywhere
+                             : options_.rule.can_aggregate;
+  if (suffices && !suffices(options_.rule.with_leaves(std::move(awaited)))) return true;
+  const bool counts_sites = !has_above();
   return others < options_.nodes_min || (counts_sites && sites < options_.sites_min) ||
          options_.holds_stages;
 }
@@ -203,14 +369,35 @@ bool attendance::is_needed(std::size_t host) const {
 /// host is the one that was away, and its round is not to be closed without the others.
 bool attendance::is_there(std::size_t host) const {
   const auto& p = peers_[host];
-  return !p.left && (!p.gone || (p.connected && p.heard));
+  return !p.left && !p.stopped && (!p.gone || (p.connected && p.heard));
+}
+
+bool attendance::has_above() const {
+  return std::ranges::count(options_.above, true) > 0;
+}
+
+host_set attendance::present(bool hopeful) const {
+  host_set hosts(peers_.size());
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    const auto& p = peers_[i];
+    const bool is_new = options_.rule.needs_majority() && !p.heard;
+    const bool is_seen = (options_.speaks_with[i] && is_there(i) && !is_new) ||
+                         (!reachable_.empty() && reachable_[i]);
+    // A host with a later list may have helped that one into force.
+    const bool is_ahead =
+        number_in_label(p.stored_list) > std::max(options_.list, number_in_label(stored_list_));
+    hosts[i] = i == options_.here || p.finished || (hopeful ? !p.left : is_seen && !is_ahead);
+  }
+  return hosts;
 }
 
 bool attendance::lacks_sites(bool hopeful) const {
   std::size_t sites = 0;
   for (std::size_t i = 0; i < options_.sites.size(); ++i) {
     const auto& p = peers_[i];
-    if (i == options_.here || p.finished || (!p.left && (hopeful || (p.connected && p.heard))))
+    const bool is_seen =
+        (p.connected && p.heard && !p.stopped) || (!reachable_.empty() && reachable_[i]);
+    if (i == options_.here || p.finished || (!p.left && (hopeful || is_seen)))
       sites += options_.sites[i];
   }
   return sites < options_.sites_min;
@@ -220,14 +407,16 @@ bool attendance::enough(bool hopeful) const {
   const auto counts = [&](std::size_t i) {
     return i == options_.here || (hopeful ? !peers_[i].left : is_there(i));
   };
-  if (std::ranges::find(options_.above, true) != options_.above.end()) {
+  if (has_above()) {
+    if (options_.fallback && is_there(*options_.fallback)) return true;
     for (std::size_t i = 0; i < peers_.size(); ++i) {
       if (options_.above[i] && counts(i)) return true;
     }
     return false;
   }
   if (lacks_sites(hopeful)) return false;
-  if (!options_.waits) return true;
+  if (!options_.rule.is_met(present(hopeful))) return false;
+  if (!options_.waits || options_.rule.needs_majority()) return true;
   std::size_t updates = 0;  // the last ones of a host that has left may still be here
   for (std::size_t i = 0; i < peers_.size(); ++i) {
     if (counts(i) || peers_[i].left) updates += options_.nodes[i];
@@ -240,7 +429,7 @@ bool attendance::enough(bool hopeful) const {
     if (i != options_.here && (!options_.speaks_with[i] || is_seat(i))) continue;
     if (options_.voters_min > 0 && is_seat(i)) continue;                    // a guest has no vote
     const auto weight = options_.has_backup_roots ? 1 : options_.nodes[i];  // as in the election
-    if (weight == 0 || peers_[i].left) continue;
+    if (weight == 0 || peers_[i].left || (peers_[i].stopped && !hopeful)) continue;
     all += weight;
     if (!first) first = counts(i);
     if (counts(i)) there += weight;
@@ -252,17 +441,31 @@ bool attendance::enough(bool hopeful) const {
   return options_.quorum <= 0.5 && static_cast<double>(there) >= needed - 1e-9;
 }
 
-std::string attendance::missing() const {
-  const bool tree = std::ranges::find(options_.above, true) != options_.above.end();
-  std::string names;
-  for (std::size_t i = 0; i < peers_.size(); ++i) {
-    const bool awaited = !tree && lacks_sites(false) && !(peers_[i].connected && peers_[i].heard);
-    if (!(tree ? options_.above[i] : options_.speaks_with[i]) || (is_there(i) && !awaited))
-      continue;
-    if (is_seat(i)) continue;
-    names += (names.empty() ? "" : ", ") + options_.hosts[i];
+std::vector<std::uint32_t> attendance::missing_hosts() const {
+  const bool tree = has_above();
+  const bool short_of_sites = !tree && lacks_sites(false);
+  std::vector<std::uint32_t> hosts;
+  for (std::uint32_t i = 0; i < peers_.size(); ++i) {
+    const bool awaited = (short_of_sites || (!tree && options_.rule.needs_majority())) &&
+                         !(peers_[i].connected && peers_[i].heard);
+    const bool is_watched = tree ? options_.above[i] : options_.speaks_with[i];
+    const bool is_missing =
+        reachable_.empty() ? is_watched && (!is_there(i) || awaited) : !reachable_[i];
+    if (is_missing && !is_seat(i)) hosts.push_back(i);
   }
+  return hosts;
+}
+
+std::string attendance::names_of(const std::vector<std::uint32_t>& hosts) const {
+  std::string names;
+  for (const auto host : hosts) names += (names.empty() ? "" : ", ") + options_.hosts[host];
   return names;
+}
+
+std::string attendance::missing() const {
+  const auto hosts = missing_hosts();
+  return hosts.empty() && options_.list > 0 ? "the hosts with another list of hosts"
+                                            : names_of(hosts);
 }
 
 }  // namespace starling::actors

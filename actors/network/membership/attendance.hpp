@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "actors/core/reports/host_presence.hpp"
+#include "actors/network/membership/host_quorum.hpp"
+#include "actors/network/membership/host_report.hpp"
 #include "messages/types/run_cause.hpp"
 #include "messages/types/time.hpp"
 #include "messages/vocabulary/host_messages.hpp"
@@ -33,10 +35,24 @@ struct attendance_options {
   bool catches_up = false;    ///< Restarted nodes join a later round by themselves.
   std::size_t nodes_min = 0;  ///< The fewest updates that the aggregation rule accepts.
   bool holds_stages = false;  ///< A pipeline waits for each host, so none catches up unnoticed.
+  host_quorum rule{};
+  std::uint64_t list = 0;  ///< The number of the running list of hosts; 0: it has none.
+  /// By host, its neighbours; empty unless the links are sparse.
+  std::vector<std::vector<std::size_t>> links{};
+  /// By host: whether this one, as the root's, can take over its aggregators.
+  std::vector<bool> movable{};
+  /// The root's host, if it takes over where the host `above` is lost.
+  std::optional<std::size_t> fallback{};
+  messages::duration moves_back_after{};  ///< A host's aggregators, once it is back.
+  /// How long rounds wait for a peer that is itself waiting for hosts; none in a tree.
+  std::optional<messages::duration> stalled_after{};
 };
 
 /// Finds out from the connections of a host for which others its nodes wait, and when too few are
 /// left to go on.
+///
+/// A host that stops is expected back, like one that has crashed. With a `rule` that needs a
+/// majority, no round closes without that. Otherwise:
 ///
 /// Nobody waits for a host that has said goodbye, nor for one whose connection does not come back
 /// soon, until it works in the present round again or the rule needs it. Where those who are left
@@ -65,6 +81,26 @@ class attendance {
   /// Another guest takes this seat.
   void replace_guest(std::size_t host) { peers_[host].took_part = false; }
   notices heard(std::size_t host, const messages::host_status& what, messages::time_point now);
+  /// With sparse links it may come from any host.
+  notices heard(std::size_t host, const host_report& what, messages::time_point now);
+  /// A host that does not say whether it will return is about to say goodbye.
+  void expect_back(std::size_t host) { peers_[host].report.stopping = true; }
+  /// This host has stored a newer list. `majorities`: of all lists from the running one to that.
+  notices store_list(std::string label, std::vector<host_majority> majorities,
+                     messages::time_point now);
+  /// A host has shown that it runs another list.
+  void runs_list(std::size_t host, std::string label) {
+    peers_[host].stored_list = std::move(label);
+  }
+  /// Whether so many hosts have stored the same that no earlier list can go on.
+  [[nodiscard]] bool may_change_list() const;
+  /// What this host has to tell the others now.
+  [[nodiscard]] host_report own_report() const;
+  /// With sparse links: the hosts that this one reaches, by what all have reported.
+  [[nodiscard]] const host_set& reachable() const { return reachable_; }
+  /// Whether a host above this one cannot go on for now.
+  [[nodiscard]] bool waits_above() const { return waits_above_; }
+
   /// A node there has told what it proposes in `round`.
   notices proposed(std::size_t host, messages::round_number round, messages::time_point now);
   /// The root lives elsewhere now; `above` is as in the options.
@@ -72,6 +108,8 @@ class attendance {
     options_.above = std::move(above);
     return wake(now);
   }
+  /// The same, with all that follows from it.
+  notices move_root(const attendance_options& options, messages::time_point now);
   void give_up(std::string why) { given_up_ = std::move(why); }
   /// A round has closed here.
   void closed(messages::round_number round) { round_ = round; }
@@ -81,7 +119,10 @@ class attendance {
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
 
   /// Whether no round waits for the nodes of a host.
-  [[nodiscard]] bool gone(std::size_t host) const { return peers_[host].gone; }
+  [[nodiscard]] bool gone(std::size_t host) const {
+    const bool is_distant = !reachable_.empty() && !options_.speaks_with[host];
+    return is_distant ? running_ && !reachable_[host] : peers_[host].gone;
+  }
   /// Whether no round may close.
   [[nodiscard]] bool held() const { return held_since_.has_value(); }
   /// Why the run is to end with what it has; empty: it is not.
@@ -103,6 +144,13 @@ class attendance {
     bool took_part = false;                         ///< Its nodes have been in this run before.
     std::optional<messages::time_point> gone_at{};  ///< When a lost connection is given up.
     messages::round_number returned{};              ///< The last that had closed when it came back.
+    bool stopped = false;                           ///< It has said goodbye, and is expected back.
+    bool has_reported = false;
+    host_report report{};
+    std::string stored_list{};  ///< It outlasts the connection.
+    bool moved = false;         ///< Its aggregators live here.
+    std::optional<messages::time_point> moves_back_at{};
+    std::optional<messages::time_point> stalled_at{};  ///< When its own waiting is long enough.
   };
 
   void miss(std::size_t host, messages::time_point now, notices& out);
@@ -110,6 +158,15 @@ class attendance {
             run_cause cause = run_cause::host_left);
   void welcome(std::size_t host, notices& out);
   void judge(messages::time_point now, notices& out);
+  void find_reachable();
+  void move_aggregators(messages::time_point now, notices& out);
+  void follow_waiting_above(notices& out);
+  void pass_over_waiting(messages::time_point now, notices& out);
+  [[nodiscard]] bool has_above() const;
+  /// Those who count for the `rule`, and those who may come back if `hopeful`.
+  [[nodiscard]] host_set present(bool hopeful) const;
+  [[nodiscard]] std::vector<std::uint32_t> missing_hosts() const;
+  [[nodiscard]] std::string names_of(const std::vector<std::uint32_t>& hosts) const;
   /// Whether the rule lacks updates, or the run lacks sites, without `host`.
   [[nodiscard]] bool is_needed(std::size_t host) const;
   [[nodiscard]] bool is_there(std::size_t host) const;
@@ -125,6 +182,10 @@ class attendance {
   messages::round_number round_;
   std::optional<messages::time_point> held_since_;
   std::string given_up_;
+  host_set reachable_;  ///< Empty unless the links are sparse.
+  std::string stored_list_;
+  bool waits_above_ = false;
+  bool has_announced_ = false;  ///< That it is held.
 };
 
 }  // namespace starling::actors

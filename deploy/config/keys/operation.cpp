@@ -76,6 +76,12 @@ void add_population(std::vector<key>& all) {
                          path(true),
                          "The file that holds the latest checkpoint, for `starling run --resume`.",
                          [](auto& o) { return &o.checkpoint.path; }));
+  all.push_back(make_key({"checkpoint.automatic", set_by::file, hold::free, scope::training},
+                         flag(),
+                         "With `path`: write a checkpoint when the run is stopped or has to wait "
+                         "for other hosts, also without `every`, and resume an unfinished run from "
+                         "it without `--resume`.",
+                         [](auto& o) { return &o.checkpoint.automatic; }));
   all.push_back(make_key({"checkpoint.key", set_by::file, hold::free, scope::programs_too},
                          path(true),
                          "The key file that encrypts the checkpoint, created by `starling keygen "

@@ -51,6 +51,12 @@ void add_topology(std::vector<key>& all) {
                "The number of nodes that each node sends to per round. It must be less than "
                "`swarm.nodes`; with one or two nodes, the default means all other nodes.",
                member, [](auto& t) -> decltype(&t.fanout) { return &t.fanout; }));
+  all.push_back(
+      held_key({"topology.neighbours", set_by::anybody, hold::free, scope::training},
+               whole<std::size_t>(0, 1'000),
+               "The targets of each round are drawn from this even number of fixed neighbours. 0 "
+               "draws them from all nodes.",
+               member, [](auto& t) -> decltype(&t.neighbours) { return &t.neighbours; }));
   all.push_back(held_key({"topology.pull", set_by::anybody, hold::all_hosts, scope::training},
                          flag(), "Push-pull gossip: each receiver replies with its own update.",
                          member, [](auto& t) -> decltype(&t.pull) { return &t.pull; }));

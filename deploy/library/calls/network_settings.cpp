@@ -16,7 +16,7 @@ struct rejected_setting {
   std::string_view because;
 };
 
-constexpr std::array<rejected_setting, 12> rejected_settings = {{
+constexpr std::array<rejected_setting, 14> rejected_settings = {{
     {"aggregation.*", "no rule would apply"},
     {"adversaries.*", "no node would attack"},
     {"coordination.*", "the nodes would not vote"},
@@ -28,6 +28,8 @@ constexpr std::array<rejected_setting, 12> rejected_settings = {{
     {"radio.*", "no radio would be used"},
     {"hosts.keep_majority", "nothing would wait for a majority"},
     {"hosts.backup_roots", "no other host would take over"},
+    {"hosts.continue_with", "nothing would wait for a majority"},
+    {"hosts.sparse", "the coordinator must reach every node"},
     {"hosts.agree_on_model", "there would be no model"},
 }};
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 
+#include "actors/core/checkpoint/other_hosts.hpp"
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/plan/registry.hpp"
@@ -30,7 +31,13 @@ void whole_run::reject_other_settings() {
 
 void whole_run::identify_run() {
   auto& run = ready_.run;
-  actors::agreement_terms terms{actors::to_lines(binding_settings(options_)),
+  auto lasting = binding_settings(options_);
+  if (options_.hosts.needs_majority()) {  // a run keeps its id when hosts are added or removed
+    for (const char* key :
+         {"swarm.nodes", "hosts.sparse", "hosts.through_root", "topology.neighbours"})
+      lasting.erase(key);
+  }
+  actors::agreement_terms terms{actors::to_lines(lasting),
                                 run.resumed ? run.resumed->note("nonce") : ""};
   if (!messages::is_lowercase_hex(terms.nonce, 32)) {
     if (sodium_init() < 0) throw std::runtime_error("libsodium cannot be used here");
@@ -47,6 +54,9 @@ void whole_run::identify_run() {
       return part->whole_of(model);
     };
   run.checkpoint_notes["nonce"] = terms.nonce;
+  if (wishes_.host)
+    run.checkpoint_notes[actors::own_nodes_note] =
+        actors::own_nodes_text(options_, wishes_.host->name);
   run.checkpoint_notes["settings"] = actors::to_lines(trajectory_settings(options_));
   run.agreement = std::make_shared<const actors::agreement_terms>(std::move(terms));
   if (run.privacy) add_service(modules().forecast_privacy);

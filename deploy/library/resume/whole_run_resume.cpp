@@ -2,19 +2,92 @@
 #include <utility>
 
 #include "actors/core/checkpoint/live_changes.hpp"
+#include "actors/core/checkpoint/other_hosts.hpp"
 #include "actors/core/checkpoint/resume.hpp"
 #include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
+#include "deploy/report/run_directory.hpp"
 #include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/registry.hpp"
 
 namespace starling::deploy {
 
+namespace {
+
+/// It names the run that has finished, so that the next start does not continue that.
+std::filesystem::path finished_mark(const swarm_options& options) {
+  return options.checkpoint.path.string() + ".finished";
+}
+
+/// False where the states no longer fit, as when shared data is dealt anew among other nodes.
+bool move_to_other_hosts(actors::checkpoint& saved, const swarm_options& options,
+                         const run_wishes& wishes) {
+  const bool keeps_data = options.script.enabled() || saved.notes.contains("notices");
+  auto moved = options.checkpoint.automatic && keeps_data ? actors::with_other_hosts(saved, options)
+                                                          : std::nullopt;
+  if (!moved) return false;
+  saved = *std::move(moved);
+  const auto text =
+      "the run continues with other hosts after round " + std::to_string(saved.round.value);
+  if (options.aggregation.keeps_reputations()) {
+    wishes.tell(run_news::kind::warning,
+                text + "; reputations and the server's moments start afresh",
+                {run_cause::sites_changed});
+  } else {
+    wishes.tell(run_news::kind::remark, text);
+  }
+  return true;
+}
+
+std::vector<std::byte> notices_in(const actors::checkpoint& saved) {
+  const auto digits = saved.note("notices");
+  std::vector<std::byte> bytes(digits.size() / 2);
+  if (!messages::from_hex(digits, bytes)) bytes.clear();
+  return bytes;
+}
+
+}  // namespace
+
+void whole_run::find_own_checkpoint() {
+  std::error_code missing;
+  const auto& path = options_.checkpoint.path;
+  if (wishes_.resume || !options_.checkpoint.automatic || !is_regular_file(path, missing)) return;
+  auto lenient = checkpoints_;
+  lenient.accept_other_sites();
+  const auto found = lenient.read(path);
+  if (!found || found->round.value >= options_.rounds.max ||
+      found->host != (wishes_.host ? wishes_.host->name : ""))
+    return;
+  if (const auto mark = read_whole(finished_mark(options_));
+      mark && *mark == found->note("nonce") + '\n')
+    return;
+  wishes_.resume = path;
+  recording_.resumed_from = path.string();
+  tell(run_news::kind::remark, "the unfinished run in " + path.string() +
+                                   " continues after round " + std::to_string(found->round.value) +
+                                   "; delete that file to begin anew");
+}
+
+void whole_run::mark_finished(const run_result& result) const {
+  std::error_code missing;
+  const auto& path = options_.checkpoint.path;
+  if (!options_.checkpoint.automatic || !result.succeeded() || !is_regular_file(path, missing))
+    return;
+  auto lenient = checkpoints_;
+  lenient.accept_other_sites();
+  const auto last = lenient.read(path);
+  if (!last || last->round.value >= options_.rounds.max) return;
+  const auto written = write_whole(finished_mark(options_), last->note("nonce") + '\n');
+  if (!written) tell(run_news::kind::problem, written.error(), {run_cause::write_failed});
+}
+
 data_names whole_run::resume(actors::plug_ins& own) {
   data_names recorded;
+  if (!options_.program.enabled() && !own.program && !options_.split.enabled())
+    find_own_checkpoint();
   if (!wishes_.resume) return recorded;
   if (std::error_code missing; is_directory(*wishes_.resume, missing)) {
     throw invalid_swarm("--resume",
@@ -49,7 +122,8 @@ data_names whole_run::resume(actors::plug_ins& own) {
   if (!read) {
     lenient.accept_other_sites();
     read = lenient.read(*wishes_.resume, &recorded);
-    if (read) read->notes[actors::changed_sites_note] = "the sites differ in " + differences(*read);
+    if (read && !move_to_other_hosts(*read, options_, wishes_))
+      read->notes[actors::changed_sites_note] = "the sites differ in " + differences(*read);
   }
   std::string change;  // why the checkpoint is intact, and still cannot be continued
   if (!read) {
@@ -76,6 +150,7 @@ data_names whole_run::resume(actors::plug_ins& own) {
     wishes_.host->shared_inputs = recorded.inputs;
     wishes_.host->shared_classes = recorded.classes;
   }
+  if (wishes_.host && options_.checkpoint.automatic) wishes_.host->notices = notices_in(*read);
   own.resumed = std::make_shared<const actors::checkpoint>(*std::move(read));
   adopt_reader(actors::saved_reader(*own.resumed, options_.program.enabled() || own.program));
   return recorded;

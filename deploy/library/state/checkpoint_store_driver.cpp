@@ -38,7 +38,7 @@ messages::result<checkpoint_store, std::string> checkpoint_store::of(const swarm
   store.path_ = options.checkpoint.path;
   store.swarm_ = {swarm_identity(options), first_swarm_identity(options),
                   trajectory_settings(options)};
-  store.writes_ = options.checkpoint.every > 0 && !store.path_.empty();
+  store.writes_ = options.checkpoint.enabled() && !store.path_.empty();
   auto secret = options.checkpoint;
   if (options.compliance.encrypt && secret.key.empty() && secret.passphrase.empty()) {
     store.section_ = "compliance";

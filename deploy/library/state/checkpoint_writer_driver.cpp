@@ -11,7 +11,8 @@ checkpoint_writer::checkpoint_writer(const actors::plan& run, bool may_skip,
       every_(run.options.checkpoint.every),
       last_round_(run.options.rounds.max),
       // A round that is repeated would spend privacy twice, or be refused its secure sum.
-      skips_(may_skip && !run.options.privacy.enabled() && !run.options.secure_aggregation.enabled),
+      skips_(may_skip && every_ > 0 && !run.options.privacy.enabled() &&
+             !run.options.secure_aggregation.enabled),
       write_(std::move(write)) {
   round_closed(run.rounds_before());
 }

@@ -66,7 +66,7 @@ void plan_retention(const swarm_options& options, const run_outputs& outputs,
     return name;
   };
   const auto checkpoint =
-      options.checkpoint.every > 0 ? options.checkpoint.path : std::filesystem::path();
+      options.checkpoint.enabled() ? options.checkpoint.path : std::filesystem::path();
   for (const auto& name :
        {inside("checkpoint.path", checkpoint), inside("--outgoing", outputs.outgoing),
         inside("--json", outputs.json), inside("program.log", options.program.log),

@@ -59,6 +59,9 @@ std::string first_swarm_identity(const swarm_options& options) {
   what.rounds.min_delta = 0;
   what.hosts.agree_on_model = false;
   what.hosts.prefer_swarm_model.reset();
+  what.hosts.continue_with = host_rule::quorum;
+  what.hosts.sparse = false;
+  if (auto* gossip = std::get_if<topology::gossip>(&what.topology)) gossip->neighbours = 0;
   what.hosts.return_within = hosts_options{}.return_within;
   what.hosts.through_root = what.exchange.send_ahead = false;
   what.rounds.work_max = round_options{}.work_max;
@@ -126,6 +129,10 @@ actors::setting_map binding_settings(const swarm_options& options) {
   if (!options.privacy.shared_noise)
     settings.erase("privacy.rows");  // each site may declare its own
   if (options.hosts.through_root) settings["hosts.through_root"] = "true";
+  if (options.hosts.sparse) settings["hosts.sparse"] = "true";
+  if (const auto* gossip = std::get_if<topology::gossip>(&options.topology);
+      gossip != nullptr && gossip->neighbours > 0)
+    settings["topology.neighbours"] = std::to_string(gossip->neighbours);
   if (options.hosts.minimum > 0) settings["hosts.minimum"] = std::to_string(options.hosts.minimum);
   for (const auto& name : options.hosts.backup_roots) settings["hosts.backup_roots"] += name + ',';
   return settings;

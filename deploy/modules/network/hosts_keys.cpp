@@ -180,6 +180,20 @@ std::vector<key> host_keys() {
       make_key({"hosts.through_root", set_by::file, hold::free, scope::training}, flag(),
                "In a star, each host connects only to the root's host, and not to all others.",
                [](auto& o) { return &o.hosts.through_root; }));
+  all.push_back(make_key(
+      {"hosts.continue_with", set_by::file, hold::free, scope::training},
+      one_of<host_rule>({{"quorum", host_rule::quorum}, {"majority", host_rule::majority}}),
+      "Which hosts a run needs. `majority`: to start, resume and continue, a majority of the "
+      "listed "
+      "hosts, `minimum`, and what the aggregation rule needs; no round waits for a closed "
+      "connection, and the list can change during a run. `quorum`: `rounds.quorum` of the nodes to "
+      "start, and then most of those that have not left.",
+      [](auto& o) { return &o.hosts.continue_with; }));
+  all.push_back(make_key(
+      {"hosts.sparse", set_by::file, hold::free, scope::training}, flag(),
+      "Each host connects only to the hosts of its nodes' neighbours and to ten others at most. It "
+      "needs `continue_with: majority`, and a fixed graph or `topology.neighbours`.",
+      [](auto& o) { return &o.hosts.sparse; }));
   add_host_timeouts(all);
   add_host_transport(all);
   all.push_back(

@@ -61,8 +61,20 @@ TEST_CASE("editions: the second waits for emulated delays, unless a deadline is 
   CHECK_FALSE(waits("faults.work: 1s").has_value());
 }
 
+TEST_CASE("editions: large gossip swarms and rings get sparse links") {
+  CHECK(on_hosts(second + "topology.kind: ring", 17).hosts.sparse);
+  CHECK_FALSE(on_hosts(second + "topology.kind: ring", 16).hosts.sparse);
+  const auto gossip = on_hosts(second + "topology.kind: gossip", 17);
+  CHECK(gossip.hosts.sparse);
+  CHECK(std::get<topology::gossip>(gossip.topology).neighbours == 10);
+  CHECK_FALSE(on_hosts(second + "topology: {kind: gossip, neighbours: 0}", 17).hosts.sparse);
+  CHECK_FALSE(on_hosts(second + "topology.kind: mesh", 17).hosts.sparse);
+}
+
 TEST_CASE("editions: a stated default stays, also in the printed file") {
-  const auto stated = on_hosts(second + "hosts: {agree_on_model: false, return_within: 1min}");
+  const auto stated = on_hosts(second +
+                               "hosts: {agree_on_model: false, return_within: 1min, continue_with: "
+                               "quorum}\ncheckpoint.automatic: false");
   CHECK(stated.edition.applied.empty());
   for (const auto& options : {stated, on_hosts(second)}) {
     const auto text = deploy::to_yaml(options);
@@ -80,7 +92,9 @@ TEST_CASE("editions: an unknown one asks for an upgrade") {
 TEST_CASE("editions: hosts and checkpoints compare the values, and not the number") {
   const auto by_number = on_hosts(second + masked);
   const auto by_keys =
-      on_hosts(masked + "secure_aggregation.wide_statistics: true\nhosts.return_within: 24h");
+      on_hosts(masked +
+               "secure_aggregation.wide_statistics: true\nhosts.return_within: 24h\n"
+               "hosts.continue_with: majority\ncheckpoint.automatic: true");
   CHECK(deploy::swarm_identity(by_number) == deploy::swarm_identity(by_keys));
   CHECK(deploy::binding_settings(by_number) == deploy::binding_settings(by_keys));
   CHECK(deploy::file_marks(by_number) == deploy::file_marks(by_keys));
@@ -107,7 +121,8 @@ TEST_CASE("editions: the builder keeps what a program has set") {
   options =
       swarm_builder().edition(2).hosts({.list = list, .agree_on_model = true}).build().options();
   CHECK(options.hosts.prefer_swarm_model == true);
-  CHECK(deploy::apply_edition(options) == std::vector<std::string>{"hosts.return_within: 24h"});
+  CHECK(deploy::apply_edition(options) ==
+        std::vector<std::string>{"hosts.return_within: 24h", "hosts.continue_with: majority"});
 }
 
 TEST_CASE("editions: a value is withdrawn when the program changes the run") {

@@ -22,7 +22,8 @@ bool is_later(const deploy::key& one) {
              "swarm.edition data.reader hosts.prefer_swarm_model rounds.wait_for_emulation "
              "data.name data.where rounds.monitor rounds.monitor_mode strategy.personal "
              "secure_aggregation.wide_statistics rounds.work_max aggregation.threat "
-             "aggregation.derive_radius exchange.flush exchange.send_ahead hosts.through_root",
+             "aggregation.derive_radius exchange.flush exchange.send_ahead hosts.through_root "
+             "hosts.continue_with hosts.sparse checkpoint.automatic topology.neighbours",
              one.path);
 }
 

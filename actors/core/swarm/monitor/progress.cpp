@@ -37,7 +37,7 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
       passed_(plan_->graph->nodes(), plan_->rounds_before()),
       down_(plan_->graph->nodes(), false),
       members_live_(plan_->nodes_here()),
-      saved_(plan_->graph->members(), plan_->options.checkpoint.every) {
+      saved_(plan_->graph->members(), plan_->saves_on_stop ? 1 : plan_->options.checkpoint.every) {
   result_.name = plan_->options.name;
   result_.seed = plan_->options.seed;
   result_.nodes = plan_->graph->nodes();
@@ -64,6 +64,7 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
   count_refusals(report);
   const auto excluded = count_updates(report);
   warn_of_shapes(report);
+  note_recovery(report);
   if (agreement_) agreement_->count_senders(report);
   if (report.what == member_report::kind::quorum_lost) {
     lose_quorum(report);
@@ -161,6 +162,26 @@ bool progress::is_root(node_id member) const {
 void progress::interrupt() {
   if (agreement_ && stopped()) agreement_->abort();
   if (!stopped()) stopped_by_ = stop_reason::interrupted;
+  save_last_round();
+}
+
+void progress::note_recovery(const member_report& report) {
+  const auto round = std::to_string(report.round.value);
+  if (report.repeats_until.value > repeats_until_) {
+    repeats_until_ = report.repeats_until.value;
+    result_.warn(run_cause::began_again,
+                 "too few hosts held the state of round " + std::to_string(repeats_until_) +
+                     " to vouch for it, so the rounds from " + round + " on were repeated");
+  }
+  if (!report.is_fetched) return;
+  has_fetched_ = true;
+  for (auto r = first_open_; r < report.round.value; ++r)
+    find(r)->passed = std::max<std::size_t>(live(), 1);
+  if (!plan_->server && !plan_->books) return;
+  result_.warn(run_cause::root_changed,
+               "the root has taken the model of round " + round +
+                   " from the nodes, which hold neither its optimizer's moments nor its "
+                   "reputations; hosts.backup_roots keeps those");
 }
 
 std::vector<round_report> progress::wake(time_point now) {
@@ -436,6 +457,7 @@ std::uint64_t progress::examples_behind_figures() const {
 
 /// Too many rounds in a row that no member could combine, and the run is lost.
 void progress::check_failures(const open_round& r) {
+  if (result_.rounds == waited_in_) return;  // a secure sum fails if a host leaves it
   failed_in_a_row_ = r.failed > 0 && r.failed == r.reports ? failed_in_a_row_ + 1 : 0;
   if (failed_in_a_row_ < plan_->options.rounds.deadlines_missed_max) return;
   stopped_by_ = stop_reason::quorum_lost;

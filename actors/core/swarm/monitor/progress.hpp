@@ -184,6 +184,9 @@ class progress {
   void follow_term();
   void continue_after(const progress& earlier);
   void assemble_checkpoint(messages::round_number number);
+  /// Makes a checkpoint of the last closed round due, unless there is one.
+  void save_last_round();
+  void note_recovery(const member_report& report);
   void check_goal(const round_report& report);
   /// Keeps the best model, where that is asked for, and ends the run where none better comes.
   void check_patience(const round_report& report);
@@ -232,6 +235,12 @@ class progress {
   evaluated_round best_;       ///< The best round so far, where `rounds.patience` asks for it.
   std::uint64_t in_vain_ = 0;  ///< Evaluations since then.
   bool begun_ = false;
+  std::uint64_t saved_round_ = 0;    ///< Of the last checkpoint.
+  std::uint64_t repeats_until_ = 0;  ///< As last warned of.
+  bool owes_last_checkpoint_ = false;
+  bool has_fetched_ = false;
+  std::uint64_t waited_in_ = 0;   ///< The last round in which the hosts were too few.      ///< The
+                                  ///< root has taken a trained model from the nodes.
   bool models_differed_ = false;  ///< Among the nodes here, in some evaluated round.
   std::uint64_t last_evaluated_ = 0;
   mutable std::uint64_t examples_evaluated_ = 0;  ///< By the last evaluation of external members.

@@ -14,6 +14,7 @@ void progress::assemble_checkpoint(messages::round_number number) {
   // A host that joins late passes many rounds at once, all with the same states.
   if (!due_.empty() && !saved_.changed_by(number)) due_.pop_back();
   auto next = saved_.assemble(number);
+  saved_round_ = number.value;
   next.host = host_name(*plan_);
   saved_progress so_far{best_, in_vain_, {}};
   next.notes = plan_->checkpoint_notes;
@@ -24,7 +25,10 @@ void progress::assemble_checkpoint(messages::round_number number) {
   if (agreement_) agreement_->save_into(next.notes);
   // The model lets a run go on after its sites or rows have changed. A large one is not worth it.
   constexpr std::size_t spare_parameters_max = std::size_t{1} << 20U;
-  const bool spare = plan_->agreement && result_.model.size() <= spare_parameters_max;
+  // It is needed where a new list of hosts deals shared data anew.
+  const bool may_be_dealt = plan_->lists && !plan_->external && !next.notes.contains("notices");
+  const bool spare =
+      plan_->agreement && (result_.model.size() <= spare_parameters_max || may_be_dealt);
   if (!result_.model.empty() &&
       (plan_->best_wins() || spare || stopped_by_ == stop_reason::loss_reached)) {
     so_far.best_point = latest_figures();
@@ -37,6 +41,14 @@ void progress::assemble_checkpoint(messages::round_number number) {
     next.progress = a.take();
   }
   due_.push_back(std::make_shared<const checkpoint>(std::move(next)));
+}
+
+void progress::save_last_round() {
+  const auto last = result_.rounds;
+  if (!plan_->keeps_every_round() || last <= std::max(saved_round_, plan_->rounds_before())) return;
+  if (last < plan_->options.rounds.max) return assemble_checkpoint({last});
+  // Nothing resumes from the last round, but its model may not have been agreed yet.
+  if (last - 1 > std::max(saved_round_, plan_->rounds_before())) assemble_checkpoint({last - 1});
 }
 
 std::shared_ptr<const checkpoint> progress::take_checkpoint() {

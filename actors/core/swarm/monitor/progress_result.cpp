@@ -122,7 +122,13 @@ void progress::conclude(judged_round judged, std::vector<round_report>& closed) 
   if (!stopped()) check_failures(r);
   if (!stopped() && report.round == plan_->last_round()) stopped_by_ = stop_reason::rounds_done;
   if (term_ && !stopped()) agreement_->replicate(report.round, best_, in_vain_);
-  if (plan_->checkpointed({report.round})) assemble_checkpoint({report.round});
+  // Nothing resumes from the last round, so that checkpoint waits for the agreement.
+  owes_last_checkpoint_ = agreement_ && plan_->options.checkpoint.automatic &&
+                          plan_->keeps_every_round() && report.round == plan_->options.rounds.max;
+  if (plan_->checkpointed({report.round}) && !owes_last_checkpoint_)
+    assemble_checkpoint({report.round});
+  if (plan_->saves_on_stop && report.round < plan_->options.rounds.max)
+    saved_.forget_before({report.round});
   closed.push_back(std::move(report));
 }
 
@@ -165,6 +171,10 @@ void progress::decide_on_pooled(round_report& report) {
 }
 
 void progress::hear(const host_event& event, time_point now) {
+  if (event.what == host_event::kind::waiting) {
+    waited_in_ = first_open_;
+    return save_last_round();
+  }
   if (agreement_ && event.what != host_event::kind::root) agreement_->hear(event, now);
 }
 
@@ -198,6 +208,13 @@ std::vector<host_message> progress::settle(time_point now, std::vector<round_rep
       if (shares_node_models()) offer_node_models(own_result().model);
       agreement_->finish(own_result(), behind, now);
       agreement_->step(now);
+    }
+  }
+  if (over() && std::exchange(owes_last_checkpoint_, false)) {
+    if (!outcome().succeeded()) {
+      save_last_round();
+    } else if (plan_->checkpointed({result_.rounds})) {
+      assemble_checkpoint({result_.rounds});
     }
   }
   return agreement_->take_messages();
@@ -251,8 +268,9 @@ run_result progress::own_result() const {
            (!r.model.empty() && !plan_->initial.empty() &&
             (term_ && term_->from ? r.model : result_.model) == plan_->model_in(plan_->initial));
   };
-  const bool accepted_none =
-      sees_nodes && std::ranges::none_of(r.per_round, &round_report::accepted) && none_before();
+  const bool accepted_none = sees_nodes &&
+                             std::ranges::none_of(r.per_round, &round_report::accepted) &&
+                             none_before() && !has_fetched_;
   const bool agents_idle = sees_all && !plan_->home && plan_->agents.size() == r.nodes &&
                            plan_->counters->samples_worked == 0;
   if (r.stopped_by == stop_reason::rounds_done && (accepted_none || agents_idle)) {

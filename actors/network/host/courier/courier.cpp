@@ -7,11 +7,18 @@
 #include "actors/network/host/postings/posting_board.hpp"
 #include "actors/network/host/wire/admission.hpp"
 #include "actors/network/host/wire/proposed_round.hpp"
+#include "actors/network/host/wire/retry_delay.hpp"
+#include "actors/network/membership/host_quorum.hpp"
 #include "messages/assertion.hpp"
 
 namespace starling::actors {
 
 namespace {
+
+bool may_move(messages::node_id member, const plan& run) {
+  return member.value >= run.graph->nodes() && run.agreement &&
+         run.home->has_movable_aggregators(run.home->first_host_of(member));
+}
 
 /// While the root moves, honest hosts disagree about which candidate has it.
 bool is_sound_for_another_root(const messages::letter& what, const plan& run, std::size_t sender) {
@@ -19,6 +26,8 @@ bool is_sound_for_another_root(const messages::letter& what, const plan& run, st
   const auto candidates = home.root_candidates(run.options.hosts);
   const auto may_live = [&](messages::node_id member, std::size_t host) {
     if (member.value >= run.graph->members()) return false;
+    if (may_move(member, run))
+      return home.first_host_of(member) == host || std::ranges::count(candidates, host) > 0;
     return home.moves_with_root(member) ? std::ranges::count(candidates, host) > 0
                                         : home.host_of(member) == host;
   };
@@ -95,6 +104,7 @@ void courier::tick() {
   const bool relayed = peer_.listed().is_seat() && peer_.here().is_seat();
   stream_.tick();
   keep_out();
+  if (!dials_ && remote_ == 0 && (gone_ == 0 || has_dialled_back_)) connect();
   relay_.closing = relay_.closing || peer_.io->now() >= relay_.expires;
   if (relay_.closing) closed(relay_.id);
   if (!relay_.closing && relay_.was_greeted) relay_.send(peer_, messages::credit{});  // a heartbeat
@@ -105,7 +115,8 @@ void courier::tick() {
 void courier::connect() {
   const auto& other = peer_.listed();
   if (!dials_ && remote_ == 0 && gone_ == 0 && !other.is_seat()) dialer_.await_connection();
-  if (!dials_ || remote_ != 0 || pending_ != 0 || connecting_ || dialer_.is_postponed()) return;
+  if (remote_ != 0 || pending_ != 0 || connecting_ || dialer_.is_postponed()) return;
+  if (!dials_ && !may_dial_back()) return;
   const auto at = parse_address(other.address.empty() ? found_ : other.address);
   if (!at && !other.is_seat()) return;  // it has not said yet where it is
   if (gate_.is_full() || (at && keep_out())) return dialer_.try_later();
@@ -120,14 +131,32 @@ void courier::connect() {
   dialer_.try_later();
 }
 
+bool courier::may_dial_back() {
+  const auto& hosts = peer_.run->options.hosts;
+  const auto now = peer_.io->now();
+  if (peer_.listed().address.empty() || peer_.listed().is_seat() || peer_.here().is_seat() ||
+      (!peer_.listed().gateway.empty() && !hosts.through_root) || hosts.peers_max > 0 ||
+      (gone_ != 0 && !has_dialled_back_))
+    return false;
+  // The other host needs up to `retry_max` to find this one at its listed address.
+  if (dials_back_at_ == messages::time_point{})
+    dials_back_at_ = now + (hosts.needs_majority() ? messages::duration{} : 2 * retry_max);
+  if (now < dials_back_at_) return false;
+  dials_back_at_ = now + 2 * retry_max;
+  return true;
+}
+
 void courier::dialled(connection_id to, bool is_channel, const std::string& why) {
   connecting_ = false;
   if (remote_ != 0) return close(to);
+  if (to == 0 && !dials_) return;
   if (to == 0) {
     dialer_.note_unreached(why);
     return dialer_.try_later();
   }
-  if (std::exchange(unanswered_, true) && !gate_.rejected_here() && !gate_.rejected_there())
+  has_dialled_back_ = !dials_;
+  if (std::exchange(unanswered_, true) && dials_ && !gate_.rejected_here() &&
+      !gate_.rejected_there())
     dialer_.note_unreached("it does not answer the handshake; its log has the reason");
   greeting_sent_ = peer_.io->now();
   transmit(to, greeting(offered_.emplace(peer_.io->fresh_seed())));
@@ -156,6 +185,14 @@ void courier::relay(errand_under_way what) {
 }
 
 void courier::visited(connection_id from, const messages::greeting& said) {
+  // If both have greeted at once, the greeting of the host that usually connects counts.
+  const bool has_greeted =
+      unanswered_ && remote_ == 0 && peer_.io->now() < greeting_sent_ + retry_max;
+  if (dials_ && has_greeted && from < guest_relay::first_id) return close(from);
+  if (!dials_ && std::exchange(unanswered_, false)) {
+    offered_.reset();
+    close(std::exchange(pending_, 0));
+  }
   welcome(from, said, messages::agreement_pair(peer_.io->fresh_seed()), true);
 }
 
@@ -203,7 +240,8 @@ void courier::begin() {
   binding_ = speaks_v2 && remote_ != relay_.id ? peer_.io->channel_binding(remote_) : std::string();
   if (!binding_.empty()) announce(channel_topic, binding_);
   // A host of an earlier release may wait for this one to speak, so equal marks admit at once.
-  if (!settings || gate_.has_same_marks()) admit();
+  has_compared_ = false;
+  if (!settings || (gate_.has_same_marks() && !settings->contains(host_list_setting))) admit();
 }
 
 void courier::announce(std::string_view topic, const std::string& content) {
@@ -226,7 +264,11 @@ bool courier::negotiate(const messages::dispatch& what) {
   const auto is_about = [&](std::string_view topic) {
     return posted != nullptr && posted->topic == topic && posted->host == peer_.host;
   };
-  const bool has_settings = is_about(settings_topic);
+  // A host with another list of hosts may have another number in it.
+  const bool has_settings = posted != nullptr && posted->topic == settings_topic;
+  const bool is_first = !std::exchange(has_compared_, true);
+  if (is_first && !has_settings && peer_.run->presence)
+    peer_.run->presence->set_heals(peer_.host, false);
   if (peer_.settings.binding && (has_settings || !admitted_)) {
     const auto& presence = peer_.run->presence;
     if (presence && has_settings) {
@@ -234,10 +276,13 @@ bool courier::negotiate(const messages::dispatch& what) {
       presence->set_protocol(peer_.host, share_protocol_v4(*peer_.settings.binding, theirs)
                                              ? host_protocol::v4
                                              : host_protocol::v3);
+      presence->set_heals(peer_.host, theirs.contains(healing_setting));
     } else if (presence && presence->protocol(peer_.host) >= host_protocol::v3) {
       presence->set_protocol(peer_.host, host_protocol::v2);
     }
+
     if (!gate_.accept_settings(has_settings ? posted : nullptr)) {
+      if (presence) presence->set_heals(peer_.host, true);  // it takes no part
       reject(remote_);
       return true;
     }
@@ -284,7 +329,7 @@ void courier::lose() {
   stream_.close();
   count(peer_.totals().connections_lost);
   peer_.io->to_muster(host_line{peer_.host, false, gate_.rejected_here() || gate_.rejected_there(),
-                                false, gate_.has_other_settings()});
+                                false, gate_.has_other_settings(), gate_.other_list()});
   connect();
 }
 
@@ -376,12 +421,14 @@ void courier::route(messages::dispatch what) {
   }
 }
 
-/// A host speaks for its own members, to those that live here.
+/// A host speaks for its own members, to those that live here. The root's host may have taken over
+/// an aggregator, which this one has not heard yet.
 bool courier::is_sound(const messages::letter& what) const {
   const auto& shared = *peer_.run;
   const auto members = shared.graph->members();
-  return what.from.value < members && what.to.value < members &&
-         shared.home->host_of(what.from) == peer_.host && shared.lives_here(what.to);
+  if (what.from.value >= members || what.to.value >= members) return false;
+  const bool has_moved = may_move(what.from, shared) && shared.home->root() == peer_.host;
+  return (has_moved || shared.home->host_of(what.from) == peer_.host) && shared.lives_here(what.to);
 }
 
 void courier::deliver(messages::letter what) {

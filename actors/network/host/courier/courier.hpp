@@ -41,6 +41,8 @@ class courier {
   void transmit(connection_id on, messages::host_frame what);
   void close(connection_id which, messages::duration after = {});
   void connect();
+  /// Whether the earlier host of the two tries to connect now, in case that it has moved.
+  [[nodiscard]] bool may_dial_back();
   void tick();
   void relay(errand_under_way what);
   void welcome(connection_id from, const messages::greeting& said,
@@ -81,10 +83,13 @@ class courier {
   connection_id lingering_ = 0;  ///< Carries a rejection, and is closed later.
   /// Until this host has closed so many rounds, the other may have restarted and lost its votes.
   std::uint64_t votes_unproven_until_ = 0;
+  messages::time_point dials_back_at_{};
+  bool has_dialled_back_ = false;  ///< Then the other host may lack the address of this one.
   bool dials_;
   bool connecting_ = false;
   bool unanswered_ = false;  ///< The last greeting has led to no connection.
   bool admitted_ = false;
+  bool has_compared_ = false;       ///< The first message of this connection has arrived.
   bool has_shown_version_ = false;  ///< It has sent something other than a rejection.
 };
 

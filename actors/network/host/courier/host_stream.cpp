@@ -11,6 +11,7 @@
 #include "actors/network/host/bulk/protocol_version.hpp"
 #include "actors/network/host/settings/memory_budget.hpp"
 #include "actors/network/host/settings/queue_sizes.hpp"
+#include "actors/network/membership/host_report.hpp"
 #include "messages/codec/encode.hpp"
 #include "messages/types/storage/block_pool.hpp"
 
@@ -34,7 +35,8 @@ bool is_urgent(const messages::dispatch& what) {
   const auto* posted = std::get_if<messages::posting>(&what);
   if (posted == nullptr) return std::holds_alternative<messages::chunk_request>(what);
   return posted->topic == cosign_topic || posted->topic == working_topic ||
-         posted->topic == transferring_topic || posted->topic == root_topic;
+         posted->topic == transferring_topic || posted->topic == root_topic ||
+         posted->topic == healing_topic;
 }
 
 /// `listener`: the earlier of two hosts, to whom the other connects.

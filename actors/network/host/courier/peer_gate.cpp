@@ -7,6 +7,7 @@
 #include "actors/network/host/bans/guest_log_driver.hpp"
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/wire/admission.hpp"
+#include "actors/network/membership/host_quorum.hpp"
 
 namespace starling::actors {
 
@@ -126,6 +127,24 @@ bool peer_gate::accept_settings(const messages::posting* theirs) {
           ? binding_differences(own, std::string(theirs->content.begin(), theirs->content.end()))
           : binding_sections(own, line_->differing_sections(), line_->start_models_differ());
   const bool is_news = std::exchange(mismatch_, keys) != keys;
+  other_list_.clear();
+  if (theirs != nullptr && own.contains(host_list_setting)) {
+    auto list =
+        settings_in(std::string(theirs->content.begin(), theirs->content.end()))[host_list_setting];
+    if (list != own.at(host_list_setting)) other_list_ = std::move(list);
+  }
+  if (!other_list_.empty()) {
+    const auto number = [](const std::string& label) {
+      return std::to_string(number_in_label(label));
+    };
+    if (is_news) {
+      peer_.report("runs list " + number(other_list_) + " of the hosts, and this host list " +
+                   number(own.at(host_list_setting)) +
+                   "; the folder with the earlier one needs the new swarm.yaml and hosts.signed");
+    }
+    rejected_here_ = rejection{rejection::kind::other_settings};
+    return false;
+  }
   if (keys.empty()) return true;
   count(peer_.totals().failures[connection_failure::settings]);
   if (is_news)

@@ -42,6 +42,8 @@ class peer_gate {
   [[nodiscard]] const std::optional<rejection>& rejected_here() const { return rejected_here_; }
   [[nodiscard]] bool rejected_there() const { return rejected_there_.has_value(); }
   [[nodiscard]] bool has_other_settings() const { return !mismatch_.empty(); }
+  /// The label of the list of hosts that the other host runs, if that is another.
+  [[nodiscard]] const std::string& other_list() const { return other_list_; }
 
  private:
   const courier_context& peer_;
@@ -51,6 +53,7 @@ class peer_gate {
   std::optional<rejection> rejected_there_;
   std::string last_guest_;  ///< Its peer id.
   std::string mismatch_;    ///< As it was last reported.
+  std::string other_list_;
   std::uint64_t offences_ = 0;
 };
 

@@ -37,6 +37,7 @@ struct host_line {
   bool rejected = false;        ///< There is none because one of the two hosts rejects the other.
   bool new_guest = false;       ///< It is with a guest who was not the last on this seat.
   bool other_settings = false;  ///< It is rejected because its binding settings differ.
+  std::string list{};  ///< Then: the label of the list of hosts that it runs, if it names one.
 };
 /// To a courier: look whether your host has been banned, or its ban lifted.
 struct check_ban {};

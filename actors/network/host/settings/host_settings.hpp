@@ -27,6 +27,7 @@ class topics;
 namespace starling::actors {
 
 class audit_log;
+struct host_lists;
 
 /// Called with the name of another host and what is new about it: what it is held for now, which
 /// way to it was found, or where its swarm file differs.
@@ -97,6 +98,12 @@ struct host_settings {
   /// Names that the hosts have already exchanged, to which `smallest_cell` does not apply.
   std::vector<std::string> shared_inputs{};
   std::vector<std::string> shared_classes{};
+  /// Whether the stop that was asked for is to be followed by a start; empty: never.
+  std::function<bool()> expects_restart{};
+  /// Called every second. Returns newer lists once this host has stored them; else null.
+  std::function<std::shared_ptr<const host_lists>()> read_lists{};
+  /// Called before the run is interrupted for them, with the hosts that are gone or new.
+  std::function<void(const host_lists&, std::vector<std::string>)> on_new_list{};
 
   [[nodiscard]] bool tls() const { return !certificate.empty(); }
 };

@@ -27,7 +27,8 @@ void add_radius_setting(const aggregation_options& how, setting_map& own) {
 }
 
 std::string announced_settings(const setting_map& own) {
-  return to_lines(own) + (has_fixed_radius(own) ? "" : to_lines({{protocol_v4_setting, "yes"}}));
+  return to_lines(own) + to_lines({{healing_setting, "yes"}}) +
+         (has_fixed_radius(own) ? "" : to_lines({{protocol_v4_setting, "yes"}}));
 }
 
 bool share_protocol_v4(const setting_map& own, const setting_map& theirs) {

@@ -14,6 +14,9 @@ inline constexpr std::string_view settings_topic = "starling/settings/1";
 /// Among the settings of a host of that version. Earlier ones take it for a fingerprint.
 inline constexpr const char* protocol_v4_setting = "protocol 4";
 
+/// Likewise: the host speaks docs/protocols/healing.md.
+inline constexpr const char* healing_setting = "healing 1";
+
 /// Adds whether a clipping radius of 10 is fixed or derived, which no key shows.
 void add_radius_setting(const aggregation_options& how, setting_map& own);
 /// What a host says of its settings. With a fixed radius of 10 it omits `protocol_v4_setting`, so

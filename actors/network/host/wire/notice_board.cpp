@@ -58,6 +58,18 @@ bool notice_board::refuses(const notice& one, outcome& out) const {
 notice_board::outcome notice_board::hear(notices said) {
   outcome out;
   if (known_.settled) return out;
+  for (const auto& terms : terms_.earlier) {
+    const auto is_listed = [&](const notice& one) {
+      const auto key = std::bit_cast<messages::verification_key>(one.key);
+      return one.host < terms.peers.size() &&
+             messages::to_hex(messages::peer_id_of(key).value) == terms.peers[one.host];
+    };
+    if (!said.settled || !std::ranges::all_of(said.all, is_listed)) continue;
+    if (notice_board then(terms); then.hear(said).changed) {
+      known_ = then.all();
+      return {.changed = true};
+    }
+  }
   // Known to the letter: it need not be checked again.
   const auto known = [this](const notice& one) {
     return std::ranges::any_of(known_.all, [&](const notice& k) {
@@ -65,7 +77,7 @@ notice_board::outcome notice_board::hear(notices said) {
     });
   };
   std::erase_if(said.all, [&](const notice& one) { return !known(one) && refuses(one, out); });
-  notice_board whole(terms_);
+  notice_board whole(said.settled ? terms_ : notice_terms{});
   whole.rejected_ = rejected_;
   for (auto& one : said.all) {
     auto& all = said.settled ? whole.known_.all : known_.all;
@@ -96,9 +108,22 @@ std::vector<std::size_t> notice_board::missing() const {
 }
 
 bool notice_board::has_quorum() const {
+  std::set<std::size_t> all;
+  for (std::size_t i = 0; i < terms_.speaks.size(); ++i) all.insert(i);
+  return has_quorum(all);
+}
+
+bool notice_board::has_quorum(const std::set<std::size_t>& connected) const {
   if (missing().empty()) return true;
   if (terms_.nodes.empty() || known_.all.size() < std::max<std::size_t>(1, terms_.sites_min))
     return false;
+  if (!terms_.majority_of.empty()) {
+    const auto is_silent = [this](std::size_t host) {
+      return terms_.majority_of[host] && !terms_.speaks[host];
+    };
+    const auto there = std::ssize(known_.all) + std::ranges::count_if(connected, is_silent);
+    return 2 * there > std::ranges::count(terms_.majority_of, true);
+  }
   std::size_t all = 0;
   std::size_t heard = 0;
   for (std::size_t i = 0; i < terms_.nodes.size(); ++i)

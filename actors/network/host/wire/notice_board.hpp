@@ -31,6 +31,10 @@ struct notice_terms {
   std::vector<std::size_t> nodes{};  ///< Shape: hosts. Empty: nothing is settled without all.
   double quorum = 1;
   std::size_t sites_min = 0;
+  /// Shape: hosts, or empty. If set, more than half of these hosts replace `quorum`.
+  std::vector<bool> majority_of{};
+  /// The terms under earlier lists of hosts, in which a run may have settled its notices.
+  std::vector<notice_terms> earlier{};
 };
 
 /// What each host has said; the last word of each counts.
@@ -58,6 +62,8 @@ class notice_board {
 
   /// Whether those who have spoken are enough to begin without the others.
   [[nodiscard]] bool has_quorum() const;
+  /// The same, if of the hosts that have nothing to say only these are there.
+  [[nodiscard]] bool has_quorum(const std::set<std::size_t>& connected) const;
 
  private:
   [[nodiscard]] bool refuses(const messages::notice& one, outcome& out) const;
