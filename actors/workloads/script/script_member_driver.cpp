@@ -7,10 +7,10 @@
 
 namespace starling::actors {
 
-script_process::answer script_member::ask(nlohmann::json question,
-                                          const messages::tensor& parameters) const {
-  if (const auto state = std::exchange(state_to_restore_, {}); !state.empty())
-    script_.process->ask({{"do", "restore"}, {"bytes", state.size()}}, state);
+nlohmann::json script_member::prepare(nlohmann::json question,
+                                      const messages::tensor& parameters) const {
+  if (auto state = std::exchange(state_to_restore_, {}))
+    script_.supervisor->restore(std::move(state));
   if (!parameters.empty()) question["parameters"] = parameters.size();
   if (steps_) {
     question["private_steps"] = {{"count", steps_->per_round()},
@@ -18,7 +18,7 @@ script_process::answer script_member::ask(nlohmann::json question,
                                  {"rows", steps_->options().samples.value},
                                  {"sample_rate", steps_->options().sample_rate}};
   }
-  return script_.process->ask(question, parameters.bytes(), steps_.get());
+  return question;
 }
 
 optimizers::proposal script_member::propose(messages::round_number round) {
@@ -26,10 +26,11 @@ optimizers::proposal script_member::propose(messages::round_number round) {
   last_fit_ = {};
   if (!script_.trains) return out;
   try {
-    auto got = ask({{"do", "learn"}, {"round", round.value}}, adopted_);
+    const auto question = prepare({{"do", "learn"}, {"round", round.value}}, adopted_);
+    auto got = script_.supervisor->ask_for_round(question, adopted_.bytes(), steps_.get());
     const auto measured = measurement_in(got.said);
     if (!measured || got.parameters.size() != adopted_.size())
-      script_.process->refuse("its parameters and examples");
+      script_.supervisor->process()->refuse("its parameters and examples");
     last_fit_ = *measured;
     out.parameters = std::move(got.parameters);
   } catch (const no_answer&) {
@@ -45,8 +46,9 @@ optimizers::proposal script_member::propose(messages::round_number round) {
 optimizers::measurement script_member::measure(const messages::tensor& model,
                                                messages::round_number round) const try {
   if (!script_.evaluates) return {};
-  auto measured = measurement_in(ask({{"do", "judge"}, {"round", round.value}}, model).said);
-  if (!measured) script_.process->refuse("its figures");
+  const auto question = prepare({{"do", "judge"}, {"round", round.value}}, model);
+  auto measured = measurement_in(script_.supervisor->ask(question, model.bytes()).said);
+  if (!measured) script_.supervisor->process()->refuse("its figures");
   return *std::move(measured);
 } catch (const no_answer&) {
   return {};
@@ -55,12 +57,10 @@ optimizers::measurement script_member::measure(const messages::tensor& model,
 bool script_member::exchange(optimizers::state& s) {
   s.exchange(adopted_.mutate());
   s.exchange(worked_);
-  auto state = state_to_restore_;
-  if (!s.reading() && state.empty()) {
-    const auto got = ask({{"do", "save"}}, {});
-    const auto bytes = std::as_bytes(std::span(got.bytes));
-    state.assign(bytes.begin(), bytes.end());
-  }
+  std::vector<std::byte> state;
+  if (!s.reading())
+    state = *(state_to_restore_ ? state_to_restore_
+                                : script_.supervisor->save(prepare({{"do", "save"}}, {})));
   std::uint64_t size = state.size();
   s.exchange(size);
   if (s.reading() && size > s.left()) {
@@ -69,7 +69,9 @@ bool script_member::exchange(optimizers::state& s) {
   }
   state.resize(size);
   s.exchange(state);
-  if (s.reading()) state_to_restore_ = std::move(state);
+  if (s.reading())
+    state_to_restore_ =
+        state.empty() ? nullptr : std::make_shared<const std::vector<std::byte>>(std::move(state));
   return true;
 }
 

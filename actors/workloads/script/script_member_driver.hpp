@@ -3,20 +3,21 @@
 #include <memory>
 #include <optional>
 
-#include "actors/workloads/script/script_process_driver.hpp"
+#include "actors/workloads/script/script_supervisor_driver.hpp"
 #include "optimizers/external_member.hpp"
 
 namespace starling::actors {
 
 /// What a script has answered to "start".
 struct started_script {
-  std::shared_ptr<script_process> process;
+  std::shared_ptr<script_supervisor> supervisor;
   std::uint64_t rows = 0;  ///< Of its training data, in a private run.
   bool evaluates = false;
   bool trains = true;
 };
 
-/// A node's use of its script. The script is started once, and outlives any restart of the node.
+/// A node's use of its script. The script has a supervisor of its own, and outlives any restart of
+/// the node.
 ///
 /// Once the run is cancelled, it proposes and measures nothing.
 class script_member final : public optimizers::external_member {
@@ -42,14 +43,15 @@ class script_member final : public optimizers::external_member {
   bool exchange(optimizers::state& s) override;
 
  private:
-  script_process::answer ask(nlohmann::json question, const messages::tensor& parameters) const;
+  /// Restores a state that is due, and returns the question with what all requests carry.
+  nlohmann::json prepare(nlohmann::json question, const messages::tensor& parameters) const;
 
   started_script script_;
   messages::tensor adopted_;
   messages::sample_count worked_;
   optimizers::measurement last_fit_;
   std::shared_ptr<optimizers::private_steps> steps_;
-  mutable std::vector<std::byte> state_to_restore_;
+  mutable script_supervisor::saved_state state_to_restore_;
 };
 
 }  // namespace starling::actors

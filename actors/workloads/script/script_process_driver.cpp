@@ -87,6 +87,12 @@ script_process::script_process(const script_options& how, nlohmann::json place, 
 }
 
 script_process::~script_process() {
+  kill();
+}
+
+void script_process::kill() {
+  const std::scoped_lock lock(mutex_);
+  if (std::exchange(is_killed_, true)) return;  // the number may belong to another process by now
   // Ranks have process groups of their own, which each ends when its stdin does.
   link_->program().end_input();
   link_->program().kill_group();
@@ -96,19 +102,35 @@ script_process::~script_process() {
 
 script_process::answer script_process::ask(const nlohmann::json& question,
                                            std::span<const std::byte> payload,
-                                           optimizers::private_steps* steps) {
+                                           optimizers::private_steps* steps) try {
+  return try_to_ask(question, payload, steps);
+} catch (const script_crash& crash) {
+  give_up(crash);
+}
+
+script_process::answer script_process::try_to_ask(const nlohmann::json& question,
+                                                  std::span<const std::byte> payload,
+                                                  optimizers::private_steps* steps) {
   const std::scoped_lock lock(mutex_);
   if (failure_) throw script_failure(*failure_);
   if (group_->is_cancelled()) throw no_answer(no_answer::reason::cancelled, "the run has ended");
   try {
-    if (first_rank_ == 0) first_rank_ = link_->accept(listener_);
-    listener_.close();
-    link_->send(question, payload);
-    return await_answer(steps);
-  } catch (const no_answer& silence) {
-    if (silence.why == no_answer::reason::cancelled) throw;
-    fail(explain(silence));
+    try {
+      if (first_rank_ == 0) first_rank_ = link_->accept(listener_);
+      listener_.close();
+      link_->send(question, payload);
+      return await_answer(steps);
+    } catch (const no_answer& silence) {
+      if (silence.why == no_answer::reason::cancelled) throw;
+      throw_failure(silence);
+    }
+  } catch (const no_answer&) {
+    throw;
+  } catch (const script_crash&) {
+    rule_out_stop();
+    throw;
   } catch (const script_failure& why) {
+    rule_out_stop();
     fail(why);
   } catch (const std::exception& error) {
     fail({{run_cause::code_failed}, error.what()});
@@ -125,8 +147,10 @@ script_process::answer script_process::await_answer(optimizers::private_steps* s
     if (what.empty()) return got;
     if (what == "fail") {
       std::cerr << link_->read_log({}) << std::flush;
-      throw script_failure({run_cause_named(said.value("cause", ""))},
-                           name_ + ' ' + said.value("text", ""));
+      const script_failure why({run_cause_named(said.value("cause", ""))},
+                               name_ + ' ' + said.value("text", ""));
+      if (said.value("crashed", false)) throw script_crash(why, name_ + " has crashed");
+      throw script_failure(why);
     }
     if (what == "warn") {
       group_->on_warning(said.value("text", ""));
@@ -153,32 +177,44 @@ void script_process::serve_private_step(const answer& request, optimizers::priva
   link_->send({{"positions", positions}, {"seed", seed[0]}});
 }
 
-script_failure script_process::explain(const no_answer& silence) {
+void script_process::throw_failure(const no_answer& silence) {
   using namespace std::chrono_literals;
   std::cerr << link_->read_log(0ms) << std::flush;
   if (silence.why == no_answer::reason::timed_out) {
     if (first_rank_ > 0) ::kill(first_rank_, SIGRTMAX);  // it prints its stack
-    return {{run_cause::code_failed},
-            name_ +
-                " has neither answered nor taken an optimizer step within "
-                "script.answer_within:\n" +
-                link_->read_log(500ms)};
+    throw script_failure{{run_cause::code_failed},
+                         name_ +
+                             " has neither answered nor taken an optimizer step within "
+                             "script.answer_within:\n" +
+                             link_->read_log(500ms)};
   }
   if (first_rank_ == 0) {
-    return {{run_cause::missing_module},
-            name_ + " could not be started with " + python_ +
-                "; the reason is printed above\nhint: install the package starling for it, or name "
-                "another interpreter in script.python"};
+    throw script_failure{
+        {run_cause::missing_module},
+        name_ + " could not be started with " + python_ +
+            "; the reason is printed above\nhint: install the package starling for it, or name "
+            "another interpreter in script.python"};
   }
   for (int tries = 0; tries < 40 && !link_->program().ended(); ++tries)
     std::cerr << link_->read_log(50ms) << std::flush;
   const auto status = link_->program().ended();
   const bool was_killed = status == 128 + SIGKILL;
-  return {{run_cause::code_failed},
-          name_ + " has ended before the run" +
-              (was_killed ? ": it was killed, perhaps for lack of memory"
-               : status   ? ", with exit status " + std::to_string(*status)
-                          : "")};
+  const std::string how = was_killed ? ": it was killed, perhaps for lack of memory"
+                          : status   ? ", with exit status " + std::to_string(*status)
+                                     : "";
+  throw script_crash({{run_cause::code_failed}, name_ + " has ended before the run" + how},
+                     name_ + " has crashed" + how);
+}
+
+void script_process::rule_out_stop() {
+  if (group_->interrupt != nullptr &&
+      await_stop([this] { return group_->is_cancelled(); }, link_->program().ended()))
+    throw no_answer(no_answer::reason::cancelled, "the run has ended");
+}
+
+void script_process::give_up(const script_crash& crash) {
+  const std::scoped_lock lock(mutex_);
+  fail(crash);
 }
 
 void script_process::await_exit() {
@@ -197,9 +233,6 @@ void script_process::refuse(const std::string& expected) {
 }
 
 void script_process::fail(const script_failure& why) {
-  if (group_->interrupt != nullptr &&
-      await_stop([this] { return group_->is_cancelled(); }, link_->program().ended()))
-    throw no_answer(no_answer::reason::cancelled, "the run has ended");
   failure_ = why;
   group_->fail(why);
   throw script_failure(why);

@@ -13,6 +13,13 @@ namespace starling::actors {
 
 using script_failure = attributed_error<std::runtime_error>;
 
+/// A failure that a new process may not have: the script has died, or raised an exception.
+struct script_crash : script_failure {
+  script_crash(const script_failure& why, std::string in_short)
+      : script_failure(why), summary(std::move(in_short)) {}
+  std::string summary;  ///< One line, without the traceback.
+};
+
 /// What the scripts of one run share.
 class script_group {
  public:
@@ -31,8 +38,8 @@ class script_group {
   std::optional<script_failure> failure_;
 };
 
-/// One node's script, from its start to its end; see docs/protocols/scripts.md. No process of it
-/// outlives this.
+/// One process of a node's script, from its start to its end; see docs/protocols/scripts.md. No
+/// process of it outlives this.
 ///
 /// Calls throw `script_failure` with the script's traceback, and again in each later call; or
 /// `no_answer` where the group is cancelled. Thread safety: calls take turns.
@@ -52,6 +59,13 @@ class script_process {
   /// `steps` serves the private steps that the script takes before it answers.
   answer ask(const nlohmann::json& question, std::span<const std::byte> payload = {},
              optimizers::private_steps* steps = nullptr);
+  /// As `ask`, but a `script_crash` does not end the run.
+  answer try_to_ask(const nlohmann::json& question, std::span<const std::byte> payload = {},
+                    optimizers::private_steps* steps = nullptr);
+  /// Ends the run with this crash.
+  [[noreturn]] void give_up(const script_crash& crash);
+  /// Ends all its processes, and waits for them.
+  void kill();
   /// After the answer to "end": lets the interpreter exit by itself.
   void await_exit();
   /// Ends the run, as the script's own failure does.
@@ -60,7 +74,9 @@ class script_process {
  private:
   answer await_answer(optimizers::private_steps* steps);
   void serve_private_step(const answer& request, optimizers::private_steps& steps);
-  script_failure explain(const no_answer& silence);
+  [[noreturn]] void throw_failure(const no_answer& silence);
+  /// Throws `no_answer` if the failure that has just happened is due to a stop of the run.
+  void rule_out_stop();
   [[noreturn]] void fail(const script_failure& why);
 
   std::string name_;
@@ -69,6 +85,7 @@ class script_process {
   descriptor listener_;
   std::optional<process_link> link_;
   pid_t first_rank_ = 0;  ///< 0: it has not connected.
+  bool is_killed_ = false;
   std::mutex mutex_;
   std::optional<script_failure> failure_;
 };

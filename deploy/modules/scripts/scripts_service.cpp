@@ -53,7 +53,7 @@ class scripts_service final : public run_service {
       wishes.tell(run_news::kind::remark, "node " + places_[i].at("number").dump() + " has " +
                                               places_[i].at("data_path").get<std::string>());
     }
-    for (const auto& place : places_) scripts_.push_back({launch(place, group_)});
+    for (const auto& place : places_) scripts_.push_back({supervise(place, options.supervision)});
     if (wishes.host) wishes.host->data.clear();  // it is the scripts' to read
     agree_on_start(options);
     for (auto& script : scripts_) start(script, own);
@@ -82,6 +82,7 @@ class scripts_service final : public run_service {
       result.failure = failure->origin;
     }
     if (!result.succeeded()) group_->cancel();
+    report_restarts(result);
     if (auto text = bounded_figures_warning(result); !text.empty())
       result.warn(run_cause::result_warning, std::move(text));
   }
@@ -95,14 +96,15 @@ class scripts_service final : public run_service {
                           : result.swarm_model         ? result.swarm_model->parameters
                                                        : result.model;
       try {
-        scripts_[i].process->ask({{"do", "end"}, {"parameters", model.size()}}, model.bytes());
+        scripts_[i].supervisor->process()->ask({{"do", "end"}, {"parameters", model.size()}},
+                                               model.bytes());
       } catch (const std::runtime_error& error) {
         wishes_.tell(run_news::kind::warning,
                      std::string("the training is complete, but after it ") + error.what(),
                      {run_cause::code_failed});
       }
     }
-    for (const auto& script : scripts_) script.process->await_exit();
+    for (const auto& script : scripts_) script.supervisor->process()->await_exit();
     scripts_.clear();
   }
 
@@ -131,9 +133,37 @@ class scripts_service final : public run_service {
         how, place, threads_of_script(places_.size() * how.ranks), std::move(group));
   }
 
+  std::shared_ptr<actors::script_supervisor> supervise(const nlohmann::json& place,
+                                                       const supervision_options& limits) {
+    auto start_again = [this, place] {
+      const auto& first = script_of({place.at("number").get<std::uint32_t>()});
+      auto process = launch(place, group_);
+      const auto got = process->try_to_ask(start_request(), start_.bytes);
+      if (got.parameters.size() != initial_.size() || rows_in(got) != first.rows)
+        process->refuse("before its restart, about its model or its rows");
+      return process;
+    };
+    return std::make_shared<actors::script_supervisor>(
+        launch(place, group_), group_,
+        actors::script_supervisor::options{limits, how_.file, std::move(start_again)});
+  }
+
+  void report_restarts(run_result& result) const {
+    for (std::size_t i = 0; i < scripts_.size(); ++i) {
+      const auto past = scripts_[i].supervisor->past();
+      if (past.restarts == 0) continue;
+      result.restarts += past.restarts;
+      result.warn(run_cause::node_failed,
+                  "the script of node " + places_[i].at("number").dump() + " was restarted " +
+                      (past.restarts == 1 ? "once" : std::to_string(past.restarts) + " times") +
+                      (past.has_lost_state ? ", and has lost state that it had not saved" : ""));
+    }
+  }
+
   void agree_on_start(const swarm_options& options) {
     const auto own_start = [this] {
-      return std::make_shared<const std::string>(scripts_[0].process->ask({{"do", "begin"}}).bytes);
+      return std::make_shared<const std::string>(
+          scripts_[0].supervisor->process()->ask({{"do", "begin"}}).bytes);
     };
     auto own = own_start();
     start_ = {own, std::as_bytes(std::span(*own))};
@@ -153,21 +183,26 @@ class scripts_service final : public run_service {
     start_ = {own, std::as_bytes(std::span(*own))};
   }
 
+  [[nodiscard]] nlohmann::json start_request() const {
+    return {{"do", "start"}, {"bytes", start_.size()}, {"late", is_late_}};
+  }
   script_process::answer ask_to_start(script_process& process) const {
-    return process.ask({{"do", "start"}, {"bytes", start_.size()}, {"late", is_late_}},
-                       start_.bytes);
+    return process.ask(start_request(), start_.bytes);
+  }
+  static std::uint64_t rows_in(const script_process::answer& started) {
+    return started.said.value("rows", std::uint64_t{0});
   }
 
   void start(actors::started_script& script, actors::plug_ins& own) {
-    const auto got = ask_to_start(*script.process);
-    script.rows = got.said.value("rows", std::uint64_t{0});
+    const auto got = ask_to_start(*script.supervisor->process());
+    script.rows = rows_in(got);
     script.evaluates = got.said.value("evaluates", false);
     script.trains = how_.train;
     if (!initial_.empty()) return;
     own.initial = initial_ = got.parameters;
     own.layout =
         actors::layout_in_answer(got.said.value("layout", nlohmann::json()), initial_.size());
-    if (own.layout.empty()) script.process->refuse("its parameters and their layout");
+    if (own.layout.empty()) script.supervisor->process()->refuse("its parameters and their layout");
     std::ranges::copy_if(own.layout, std::back_inserter(own.running_statistics),
                          [](const auto& block) { return block.observed; });
   }
@@ -191,8 +226,10 @@ class scripts_service final : public run_service {
     auto script = script_of(node);
     auto place = places_[position_of(node)];
     place["mu"] = 0;
-    script.process = launch(place, new_group());
-    ask_to_start(*script.process);
+    const auto group = new_group();
+    script.supervisor = std::make_shared<actors::script_supervisor>(
+        launch(place, group), group, actors::script_supervisor::options{});
+    ask_to_start(*script.supervisor->process());
     return member_of(std::move(script));
   }
 
@@ -230,13 +267,14 @@ class scripts_service final : public run_service {
         add_files(*writer, "model", result.model, metadata, files);
         return files;
       }
-      add_files(*scripts_[0].process, "model", result.model, metadata, files);
+      add_files(*scripts_[0].supervisor->process(), "model", result.model, metadata, files);
       for (const auto& own : result.personal)
-        add_files(*script_of({own.node}).process, "personal-" + std::to_string(own.node), own.model,
-                  metadata, files);
+        add_files(*script_of({own.node}).supervisor->process(),
+                  "personal-" + std::to_string(own.node), own.model, metadata, files);
       if (const auto& agreed = result.swarm_model) {
         metadata["model_hash"] = agreed->hash;
-        add_files(*scripts_[0].process, "swarm_model", agreed->parameters, metadata, files);
+        add_files(*scripts_[0].supervisor->process(), "swarm_model", agreed->parameters, metadata,
+                  files);
       }
     } catch (const std::runtime_error& error) {
       wishes_.tell(

@@ -1,4 +1,4 @@
-"""Least squares in NumPy. `fault` names a way to fail in round 2."""
+"""Least squares in NumPy. `fault` names a way to fail in round 2, and `once` one that passes."""
 import os
 import pathlib
 import subprocess
@@ -32,7 +32,20 @@ def errors():
     return x @ model["weights"] + model["bias"] - y
 
 
+def fail_once(where):
+    """At node 1, the first time that it gets to `at`."""
+    mark = pathlib.Path("failed")
+    if place.number != 1 or place.config.get("at") != where or mark.exists():
+        return
+    mark.touch()
+    if place.config["once"] == "edit":
+        pathlib.Path(__file__).write_text("print('another script')")
+    {"exit": lambda: os._exit(3), "kill": lambda: os.kill(os.getpid(), 9),
+     "term": lambda: os.kill(os.getpid(), 15)}.get(place.config["once"], lambda: 1 / 0)()
+
+
 def evaluate():
+    fail_once("evaluate")
     peak = 1 - abs(model["weights"][2] - 1.5)
     return {"examples": len(y), "loss": np.mean(errors() ** 2), "peak": peak, "rows": rows,
             "signs": np.array([[(y > 0).sum(), (y <= 0).sum()]]), "rare": np.array([1, len(y)])}
@@ -65,6 +78,7 @@ for round in node.rounds(alone=2):
     momentum.velocity = 0.3 * momentum.velocity + x.T @ errors() / len(y)
     model["weights"] -= 0.2 * momentum.velocity + 1e-3 * np.random.normal(size=3) * bool(
         node.config.get("noisy"))
+    fail_once(round.number)
     model["bias"] -= 0.2 * errors().mean()
     round.submit(examples=len(y), loss=np.mean(errors() ** 2))
 np.savez(f"final-{node.number}.npz", **model, config=repr(node.config),

@@ -1,4 +1,5 @@
 """A plain PyTorch loop, which can also be private, replicated or sharded."""
+import contextlib
 import json
 import os
 
@@ -46,6 +47,9 @@ for round in node.rounds(alone=4):
         loss = nn.functional.cross_entropy(model(x[rank::ranks]), y[rank::ranks])
         loss.backward()
         optimizer.step()
+        if round.number == config.get("dies_in") and place.number == rank == 0:
+            with contextlib.suppress(FileExistsError), open("died", "x"):
+                os.kill(os.getpid(), 9)
     schedule.step()
     round.submit(examples=rows, loss=loss)
 print("batches in a round:", len(data))

@@ -110,6 +110,25 @@ def test_make_private_takes_the_steps_of_a_private_member(folder):
     assert result["privacy"]["steps"] == 60
 
 
+@pytest.mark.parametrize("flags", [(), ("--ranks", "2", "--config=parallel=ddp", "swarm.nodes=1")])
+def test_a_restarted_loop_has_the_same_bits(folder, flags):
+    flags = (*flags, "--config=decay=0.5", "checkpoint.every=1", "checkpoint.path=saved")
+    whole = folder.run(*flags)
+    (folder.path / "saved").unlink()
+    restarted = folder.run(*flags, "--config=dies_in=3")
+    assert (restarted["restarts"], restarted["model_hash"]) == (1, whole["model_hash"])
+    assert not processes_in(folder.path)
+
+
+def test_the_private_steps_before_a_crash_stay_charged(folder):
+    flags = ("--config=private=true", "strategy.local_steps=3", "privacy.sample_rate=0.25",
+             "privacy.noise_multiplier=2", "--config=dies_in=2")
+    assert folder.run(*flags, "privacy.epsilon=50")["privacy"]["steps"] == 4 * 3 + 3
+    (folder.path / "died").unlink()
+    bounded = folder.run(*flags[:3], flags[-1], "privacy.epsilon=3")
+    assert bounded["restarts"] == 1 and bounded["privacy"]["epsilon"] <= 3
+
+
 def test_protections_give_one_model_in_all_three_ways(tmp_path):
     folder = Folder(tmp_path, "loop_script.py", (1, 1, 1))
     secure = ("--set=secure_aggregation.enabled=true", "--config=random=true")

@@ -7,7 +7,7 @@ import sys
 import numpy as np
 import pytest
 import starling
-from script_runs import APPS, Folder, consortium, processes_in
+from script_runs import APPS, PROGRAM, Folder, consortium, processes_in
 from starling.federation import Federation
 
 ROWS = (90, 30, 12)
@@ -118,6 +118,15 @@ def test_patience_follows_a_metric_in_one_process_and_between_hosts(folder):
     assert "set rounds.monitor_mode to min or max" in folder.said
 
 
+def test_a_host_takes_the_signed_model_from_another(folder):
+    folder.on_hosts()
+    subprocess.run([PROGRAM, "export", "b", "--format=result", "--swarm=hosts.yaml", "-o", "taken"],
+                   cwd=folder.path, check=True)
+    np.testing.assert_allclose(starling.load(folder.path / "taken").arrays()["weights"],
+                               plain_fedavg(4), atol=1e-6)
+    folder.run("--start-from", "taken")
+
+
 @pytest.mark.parametrize("fault, words", [
     ("raise", ["node 1 has raised", "ZeroDivisionError", "array_script.py\", line"]),
     ("exit", ["node 1 has exited before the run's end", "array_script.py\", line"]),
@@ -129,11 +138,13 @@ def test_patience_follows_a_metric_in_one_process_and_between_hosts(folder):
     ("import", ["No module named 'a_module_that_nobody_has'"])])
 def test_a_failure_says_what_and_where_and_leaves_no_process(folder, fault, words):
     limit = ["script.answer_within=5s"] * (fault == "hang")
+    limit.append("supervision.restarts_max=1")
     result = folder.run(f"--config=fault={fault}", *limit, "--report", "run", status=1)
     for one in words:
         assert one in result.get("detail", "") + folder.said
     assert not processes_in(folder.path)
     if result:
+        assert result["restarts"] == (fault in ("raise", "crash"))
         assert list(starling.load(folder.path / "run").arrays()) == ["weights", "bias"]
 
 

@@ -36,8 +36,15 @@ def _traceback(error: BaseException, script: str) -> str:
     return "".join(traceback.format_exception(type(error), error, frames)).rstrip()[-30_000:]
 
 
-def _run(place: Mapping[str, Any]) -> tuple[str, str] | None:
-    """Returns the cause and the text of a failure."""
+def _is_rejection(error: BaseException) -> bool:
+    """Whether this package has raised it about the script's use of it, as it would again."""
+    *_, (frame, _) = traceback.walk_tb(error.__traceback__)
+    return (type(error) in (RuntimeError, TypeError, ValueError)
+            and frame.f_globals.get("__name__", "").partition(".")[0] == "starling")
+
+
+def _run(place: Mapping[str, Any]) -> tuple[str, str, bool] | None:
+    """Returns the cause and the text of a failure, and whether a restart may help."""
     script = place["script"]
     sys.argv, sys.path[0] = [script], os.path.dirname(os.path.realpath(script))
     try:
@@ -48,16 +55,18 @@ def _run(place: Mapping[str, Any]) -> tuple[str, str] | None:
     except SystemExit as error:
         if error.code or not Session.has_ended:
             when = "with an error" if Session.has_ended else "before the run's end"
-            return "code_failed", f"has exited {when}:\n{_traceback(error, script)}"
+            return ("code_failed", f"has exited {when}:\n{_traceback(error, script)}",
+                    bool(error.code))
     except BaseException as error:
-        return _events.cause_of(error), f"has raised an exception:\n{_traceback(error, script)}"
+        return (_events.cause_of(error), f"has raised an exception:\n{_traceback(error, script)}",
+                not _is_rejection(error))
     if Session.has_ended:
         return None
     if Session.last_round:
-        return "code_failed", (f"has left its loop in round {Session.last_round}, before the run's "
-                               "end\nhint: only the swarm can stop early, with rounds.patience")
+        return ("code_failed", f"has left its loop in round {Session.last_round}, before the run's "
+                "end\nhint: only the swarm can stop early, with rounds.patience", False)
     return "code_failed", ("has ended without a round\nhint: call starling.attach, and then loop "
-                           "over node.rounds(), or call the trainer's fit or train")
+                           "over node.rounds(), or call the trainer's fit or train"), False
 
 
 def main() -> None:
@@ -75,7 +84,7 @@ def main() -> None:
     if failure is None:
         return link.send({})
     if rank == 0:
-        link.send({"do": "fail", "cause": failure[0], "text": failure[1]})
+        link.send({"do": "fail", "cause": failure[0], "text": failure[1], "crashed": failure[2]})
     else:
         print(f"rank {rank} of node {place['number']} {failure[1]}", file=sys.stderr, flush=True)
     os._exit(1)
