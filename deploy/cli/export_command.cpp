@@ -10,6 +10,8 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
+#include "deploy/cli/identity/agreed_result.hpp"
+#include "deploy/config/swarm_file.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/networks/pretrained/transformers_export.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
@@ -24,6 +26,7 @@ struct export_arguments {
   std::vector<std::string> parts;
   std::string output;
   std::string site;
+  std::string swarm;
   std::string format = "onnx";
 };
 
@@ -128,6 +131,30 @@ int write_transformers(const export_arguments& a) {
   return exit_success;
 }
 
+int write_agreed_result(const export_arguments& a) try {
+  if (a.swarm.empty()) return refuse("--format result: name this host's swarm file with --swarm");
+  if (!a.parts.empty() || !a.site.empty())
+    return refuse("--format result: it takes one run folder, and no --site");
+  if (std::error_code unknown; std::filesystem::is_directory(a.output, unknown) &&
+                               !std::filesystem::is_empty(a.output, unknown))
+    return refuse("-o: " + a.output + " holds files (accepted: a new or empty folder)");
+  const auto file = read_swarm_file(a.swarm);
+  if (!file) return refuse(file.error());
+  const auto& hosts = file->options.hosts.list;
+  if (hosts.empty()) return refuse("--swarm: " + a.swarm + " has no hosts.list");
+  std::cout << export_agreed_result(a.model, hosts, a.output) << '\n';
+  return exit_success;
+} catch (const std::runtime_error& why) {
+  return refuse(why.what(), exit_failed);
+}
+
+int write_export(const export_arguments& a) {
+  if (a.format == "result") return write_agreed_result(a);
+  if (!a.swarm.empty()) return refuse("--swarm: it belongs to --format result");
+  if (a.format == "onnx") return write_onnx(a);
+  return a.format == "transformers" ? write_transformers(a) : write_joined(a);
+}
+
 }  // namespace
 
 void add_export(CLI::App& program, int& status) {
@@ -147,7 +174,12 @@ void add_export(CLI::App& program, int& status) {
   command->add_option("--format", a->format, "Format to write")
       ->capture_default_str()
       ->type_name("FORMAT")
-      ->check(one_word_of({"onnx", "transformers", "safetensors"}));
+      ->check(one_word_of({"onnx", "transformers", "safetensors", "result"}));
+  command
+      ->add_option(
+          "--swarm", a->swarm,
+          "For `--format result`: your own swarm file, whose `hosts.list` has the keys to trust")
+      ->type_name("FILE");
   command->add_option("--site", a->site, "Build the unit factors of this host into the graph")
       ->type_name("NAME");
   command->footer(
@@ -155,12 +187,10 @@ void add_export(CLI::App& program, int& status) {
       "scaling. Its output is `probabilities` for classification or `value` for regression.\n"
       "`--format transformers` writes a model with the layers of GPT-2 as a Hugging Face folder, "
       "with its tokenizer and with LoRA adapters merged. `--format safetensors` joins the parts of "
-      "a split model as they are.");
-  command->callback([a, &status] {
-    status = a->format == "onnx"           ? write_onnx(*a)
-             : a->format == "transformers" ? write_transformers(*a)
-                                           : write_joined(*a);
-  });
+      "a split model as they are.\n"
+      "`--format result` takes the agreed model and the signed result record from another host's "
+      "run folder. A majority of the hosts in `--swarm` must have signed.");
+  command->callback([a, &status] { status = write_export(*a); });
 }
 
 }  // namespace starling::deploy

@@ -69,6 +69,58 @@ class OneResult(unittest.TestCase):
         self.common_record("abcdef")
         self.assertLessEqual(self.fleet.result("c")["between_hosts"]["connections"], 2)
 
+    def take_result(self, source, output="taken", swarm="swarm.yaml", status=0):
+        said = self.call("export", source, "--format=result", "--swarm", swarm, "-o", output,
+                         status=status)
+        self.assertEqual((self.folder / output).exists(), status == 0)
+        return said
+
+    def test_a_host_that_missed_the_end_takes_the_result_of_another(self):
+        self.fleet.start(*"abcde", more=flags("hosts.minimum=4", "hosts.start_within=5s",
+                                              "rounds.quorum=0.8"))
+        record = self.common_record("abcde")
+        self.assertIn(record["run_id"], self.take_result("b"))
+        taken = self.folder / "taken"
+        self.assertEqual({one.name for one in taken.iterdir()},
+                         {"model.safetensors", "result_record.json"})
+        self.assertEqual(json.loads((taken / "result_record.json").read_text("utf-8")), record)
+        self.assertIn(b"input_min", (self.folder / "b/model.safetensors").read_bytes())
+        self.assertNotIn(b"input_min", (taken / "model.safetensors").read_bytes())
+        self.assertEqual(self.call("predict", "taken", "b.csv"), self.call("predict", "b", "b.csv"))
+        self.call("evaluate", "taken", "f.csv")
+        self.call("run", "swarm.yaml", "--start-from=taken")
+        self.assertIn("holds files", self.call("export", "b", "--format=result",
+                                               "--swarm=swarm.yaml", "-o", "taken", status=2))
+
+    def test_the_result_of_a_ring_is_the_model_of_the_swarm(self):
+        self.fleet.start(more=flags("topology.kind=ring", "hosts.agree_on_model=true"))
+        self.assertIn(self.swarm_model("abcdef")["hash"], self.take_result("b"))
+        self.assertEqual((self.folder / "taken/model.safetensors").read_bytes(),
+                         (self.folder / "c/swarm_model.safetensors").read_bytes())
+        self.fleet.start(more=flags("topology.kind=ring"))
+        self.swarm_model("abcdef")
+        self.assertIn("has no agreed model", self.take_result("b", "none", status=1))
+
+    def test_no_result_is_taken_from_an_altered_foreign_or_unsigned_folder(self):
+        self.fleet.start()
+        peers = [one["peer"] for one in self.common_record("abcdef")["sites"]]
+        text = (self.folder / "swarm.yaml").read_text("utf-8")
+        for count, peer in enumerate(peers[:3]):
+            text = text.replace(peer, self.call("keygen", "-o", f"new-{count}.key")[:64])
+            (self.folder / f"{count + 1}.yaml").write_text(text, "utf-8")
+        self.assertIn("signed by c, d, e, f", self.take_result("f", "four", "2.yaml"))
+        self.assertIn("3 of the 6 hosts", self.take_result("f", swarm="3.yaml", status=1))
+        self.assertIn("is not from this swarm", self.take_result("a", swarm="1.yaml", status=1))
+        model = self.folder / "b/model.safetensors"
+        model.write_bytes(model.read_bytes()[:-4] + bytes(4))
+        self.assertIn("does not verify: model.safetensors", self.take_result("b", status=1))
+        self.call("run", "swarm.yaml", "--key=c.key", "--report=alone")
+        self.assertIn("has no signed result", self.take_result("alone", status=1))
+        (self.folder / "bare").mkdir()
+        for name in "run.json", "model.safetensors":
+            (self.folder / "c" / name).rename(self.folder / "bare" / name)
+        self.assertIn("is not signed", self.take_result("bare", status=1))
+
     def test_a_single_node_on_one_thread_stops_early(self):
         (self.folder / "one.yaml").write_text(
             "{swarm: {nodes: 1}, topology: {kind: mesh}, data: {samples: 200},"
