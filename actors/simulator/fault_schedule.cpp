@@ -139,4 +139,55 @@ void draw_deployment(scenario& drawn, messages::random_source& random) {
     dense->layers[1] = 640;  // enough for bulk transfer
 }
 
+void draw_healing(scenario& drawn) {
+  using kind = host_fault::kind;
+  auto& o = drawn.options;
+  messages::random_source random(messages::substream(drawn.seed, "healing"));
+  if (!drawn.on_hosts() || random.below(2) == 0 || !o.radio.agents.empty()) return;
+  drawn.features.emplace_back("majority");
+  o.hosts.continue_with = host_rule::majority;
+  o.hosts.return_within = std::chrono::minutes(2);
+  o.checkpoint.automatic = !o.privacy.protects_members() || o.privacy.danger_seeded_noise;
+  o.checkpoint.path = "simulated.checkpoint";
+  const bool has_guests = o.hosts.list.back().is_seat();
+  const bool is_fixed =
+      drawn.topology == "ring" || drawn.topology == "torus" || drawn.topology == "regular";
+  o.hosts.sparse = is_fixed && !has_guests && o.population.move.empty() && random.below(2) == 0;
+  if (o.hosts.sparse) drawn.features.emplace_back("sparse");
+  // Each takeover skips two secure rounds, and some must be left.
+  if (o.secure_aggregation.enabled && !o.hosts.backup_roots.empty()) o.rounds.max += 6;
+  // A host that returns needs a run that is still going on.
+  if (!o.privacy.enabled() && !o.secure_aggregation.enabled && drawn.sites.empty() &&
+      random.below(2) == 0) {
+    o.rounds.max = 16 + random.below(8);
+    o.rounds.deadline = round_options{}.deadline;
+    o.rounds.deadline_given = false;
+    o.rounds.wait_for_emulation = true;
+    o.faults.work = milliseconds(700 + random.below(800));
+    for (auto& fault : drawn.host_faults) fault.at *= 5;
+  }
+  const auto span =
+      static_cast<std::uint64_t>(std::chrono::duration_cast<milliseconds>(o.faults.work).count()) *
+          o.rounds.max +
+      1;
+  host_fault next{static_cast<kind>(static_cast<std::uint64_t>(kind::stop) + random.below(5)),
+                  random.below(o.hosts.list.size()), milliseconds(random.below(span)),
+                  draw_span(random, 8000)};
+  // These settings name nodes or hosts, or depend on their number.
+  const bool is_plain =
+      o.adversaries.count == 0 && !o.privacy.enabled() && !o.secure_aggregation.enabled &&
+      std::holds_alternative<objective::none>(o.objective) && !o.aggregation.trusted &&
+      o.faults.crashes.empty() && o.faults.absences.empty() && o.emulate.partitions.empty() &&
+      o.hosts.backup_roots.empty() && o.evaluation.every == 1 && drawn.topology != "torus" &&
+      drawn.topology != "hypercube";
+  if (next.what > kind::replace && !is_plain) next.what = kind::replace;
+  if (next.changes_list() && (has_guests || o.hosts.list.size() < 4 || !o.checkpoint.automatic))
+    next.what = kind::stop;
+  if (next.what == kind::remove) next.host = o.hosts.list.size() - 1;
+  // The old machine does not come back under its successor's key.
+  if (next.what == kind::replace || next.what == kind::remove)
+    std::erase_if(drawn.host_faults, [&](const host_fault& one) { return one.host == next.host; });
+  drawn.host_faults.push_back(next);
+}
+
 }  // namespace starling::actors

@@ -14,4 +14,8 @@ void draw_fault_schedule(scenario& drawn, messages::random_source& random);
 /// Adds links, clocks, audit logs, bans, guests and backup roots to a scenario on hosts.
 void draw_deployment(scenario& drawn, messages::random_source& random);
 
+/// On half of the seeds with hosts: the majority rule, longer runs, and hosts that stop, move, and
+/// are replaced, added or removed. It has a random stream of its own.
+void draw_healing(scenario& drawn);
+
 }  // namespace starling::actors

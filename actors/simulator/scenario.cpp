@@ -8,7 +8,8 @@ namespace starling::actors {
 std::string_view to_string(host_fault::kind what) {
   constexpr auto names = std::to_array<std::string_view>(
       {"host_restart", "host_resume", "host_kill", "host_leave", "host_suspend", "host_partition",
-       "full_disk", "ban", "clock_jump"});
+       "full_disk", "ban", "clock_jump", "host_stop", "host_move", "host_replace", "host_add",
+       "host_remove"});
   return names[static_cast<std::size_t>(what)];
 }
 

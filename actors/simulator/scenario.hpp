@@ -27,11 +27,22 @@ struct host_fault {
     full_disk,   ///< It can write neither its audit log nor a checkpoint.
     ban,         ///< The operators of all other hosts ban it.
     clock_jump,  ///< Its clock is 90 s ahead.
+    stop,        ///< It is stopped, tells the others, and starts again from its last checkpoint.
+    move,        ///< It is killed, and resumes at an address that no other host knows.
+    replace,     ///< It is stopped, and a machine with a new key and an empty disk takes its place.
+    add,         ///< A new last host joins; `host` is ignored.
+    remove,      ///< The last host is taken off the list; `host` is ignored.
   };
   kind what = kind::restart;
   std::size_t host = 0;
   std::chrono::milliseconds at{};
   std::chrono::milliseconds length{};
+
+  /// The new list reaches the hosts one after the other, in the course of `length`.
+  [[nodiscard]] bool changes_list() const { return what >= kind::replace; }
+  [[nodiscard]] bool is_polite() const {
+    return what == kind::leave || what == kind::stop || what == kind::replace;
+  }
 };
 
 [[nodiscard]] std::string_view to_string(host_fault::kind what);
@@ -55,6 +66,8 @@ struct scenario {
   std::function<void(plan&)> tamper{};
   /// Adds to the plug-ins of each process: that of a host, or one with all nodes.
   std::function<void(struct plug_ins&, std::optional<std::size_t> host)> plug{};
+
+  bool stops_are_final = false;  ///< A host that stops does not say that it will be back.
 
   [[nodiscard]] bool on_hosts() const { return !options.hosts.list.empty(); }
 };

@@ -9,6 +9,7 @@
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/simulator/fault_schedule.hpp"
 #include "actors/simulator/hosts/simulated_machine.hpp"
+#include "actors/simulator/simulated_organiser.hpp"
 #include "actors/simulator/swarm_features.hpp"
 
 namespace starling::actors {
@@ -232,6 +233,12 @@ void check_scenario(const scenario& drawn, const settings_reader& reader) {
   if (drawn.on_hosts()) context.host = drawn.options.hosts.list.front().name;
   const auto ready = prepare(drawn.options);
   check_compatibility({ready.run, none, context});
+  simulated_organiser organiser(drawn.options);
+  for (const auto& fault : drawn.host_faults) {
+    if (!fault.changes_list()) continue;
+    organiser.change(fault);
+    check_compatibility({prepare(organiser.swarm_of(*organiser.lists())).run, none, context});
+  }
 }
 
 /// Returns why the draw is rejected; empty: `drawn` is complete.
@@ -281,6 +288,7 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   if (theme.on_hosts) draw_deployment(drawn, random);
   draw_trade_offs(drawn);
   draw_emulated_delays(drawn);
+  draw_healing(drawn);
   // A round of an asynchronous star has one update, and the task needs as many as in other swarms.
   auto& rounds = drawn.options.rounds;
   if (theme.protocol == &easy_task_feature && drawn.topology == "star" &&

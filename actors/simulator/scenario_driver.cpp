@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "actors/core/checkpoint/resume.hpp"
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/spawn/actor_counts_driver.hpp"
@@ -19,9 +20,11 @@
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/simulator/hosts/simulated_hosts.hpp"
+#include "actors/simulator/invariants/healing_invariants.hpp"
 #include "actors/simulator/invariants/promise_invariants.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
 #include "actors/simulator/scenario_promises.hpp"
+#include "actors/simulator/simulated_organiser.hpp"
 
 namespace starling::actors {
 
@@ -34,7 +37,8 @@ struct saved_run {
 };
 using checkpoint_list = std::vector<saved_run>;
 
-/// On hosts, which never fall silent by themselves. The longest waits of a drawn swarm are minutes.
+/// Without a round, on hosts, which never fall silent. The longest waits of a drawn swarm are
+/// minutes.
 constexpr auto hosts_virtual_time_max = std::chrono::hours(1);
 
 /// The firmware's own sources, with a fixed key.
@@ -95,7 +99,7 @@ bool switch_condition(simulated_hosts& hosts, const swarm_options& options, cons
       hosts.machine(i).bans->remove(peer);
     }
   }
-  return fault.what > host_fault::kind::partition;
+  return fault.what > host_fault::kind::partition && fault.what < host_fault::kind::stop;
 }
 
 void begin_host_fault(simulated_hosts& hosts, const host_fault& fault) {
@@ -104,9 +108,14 @@ void begin_host_fault(simulated_hosts& hosts, const host_fault& fault) {
       return hosts.suspend(fault.host);
     case host_fault::kind::partition:
       return hosts.cut(fault.host);
+    case host_fault::kind::add:
+    case host_fault::kind::remove:
+      return;
     case host_fault::kind::leave:
+    case host_fault::kind::stop:
+    case host_fault::kind::replace:
       return hosts.schedule(fault.host, hosts.now(),
-                            [&hosts, host = fault.host] { hosts.process(host).interrupt(); });
+                            [&hosts, host = fault.host] { hosts.process(host).stop(); });
     default:
       return hosts.kill(fault.host);
   }
@@ -123,19 +132,54 @@ void end_host_fault(simulated_hosts& hosts, const host_fault& fault) {
     default:
       break;
   }
+  if (fault.is_polite()) {
+    hosts.wake(fault.host);  // or it could not end
+    hosts.run_until([&] { return !hosts.running(fault.host); }, std::chrono::seconds(2));
+  }
+  if (fault.what == host_fault::kind::move) hosts.machine(fault.host).has_moved = true;
   if (hosts.process(fault.host).has_succeeded()) return;  // another start would be another run
   try {
-    hosts.restart(fault.host, fault.what == host_fault::kind::resume);
+    hosts.restart(fault.host,
+                  fault.what == host_fault::kind::resume || fault.what >= host_fault::kind::stop);
   } catch (const invalid_swarm& e) {
     const bool had_finished = e.key() == "rounds.max";  // its checkpoint is of the last round
     if (!is_budget_spent(e) && !had_finished) throw;
   }
 }
 
+using fault_schedule = std::multimap<messages::duration, std::function<void()>>;
+
+/// The new machine starts last, when all others have the list.
+void begin_list_change(simulated_hosts& hosts, simulated_organiser& organiser,
+                       const host_fault& fault, fault_schedule& schedule) {
+  const auto before = organiser.lists()->latest().hosts.size();
+  const auto changed = organiser.change(fault);
+  begin_host_fault(hosts, fault);
+  const auto lists = organiser.lists();
+  for (std::size_t i = 0; i < before; ++i) {
+    if (i == changed && fault.what == host_fault::kind::replace) continue;
+    const auto share = static_cast<std::int64_t>((i + changed) % before);
+    schedule.emplace(fault.at + fault.length * share / static_cast<std::int64_t>(before),
+                     [&hosts, lists, i] { hosts.machine(i).lists = lists; });
+  }
+  if (fault.what == host_fault::kind::remove) return;
+  schedule.emplace(fault.at + fault.length, [&hosts, lists, changed] {
+    hosts.machine(changed).lists = lists;
+    hosts.start_new_machine(changed);
+  });
+}
+
 /// Returns whether all processes have ended.
-bool run_with_faults(simulated_hosts& hosts, const scenario& drawn, history_recorder& recorder) {
-  std::multimap<messages::duration, std::function<void()>> schedule;
+bool run_with_faults(simulated_hosts& hosts, simulated_organiser& organiser, const scenario& drawn,
+                     history_recorder& recorder) {
+  fault_schedule schedule;
+  for (std::size_t i = 0; i < drawn.options.hosts.list.size(); ++i)
+    hosts.machine(i).says_it_returns = !drawn.stops_are_final;
   for (const auto& fault : drawn.host_faults) {
+    if (fault.changes_list()) {
+      schedule.emplace(fault.at, [&] { begin_list_change(hosts, organiser, fault, schedule); });
+      continue;
+    }
     schedule.emplace(fault.at, [&] {
       if (!switch_condition(hosts, drawn.options, fault, true)) begin_host_fault(hosts, fault);
     });
@@ -144,12 +188,33 @@ bool run_with_faults(simulated_hosts& hosts, const scenario& drawn, history_reco
     });
   }
   const auto over = [&] { return !hosts.any_running() || recorder.exhausted(); };
+  const auto is_history = [&] {
+    return recorder.exhausted() ||
+           (over() && std::ranges::any_of(recorder.history().results, &run_result::succeeded));
+  };
   for (const auto& [when, happen] : schedule) {
-    if (hosts.run_until(over, when - hosts.now().time_since_epoch())) break;
+    if (hosts.run_until(is_history,
+                        std::max(when - hosts.now().time_since_epoch(), messages::duration{})))
+      break;
     happen();
   }
-  hosts.run_until(over, hosts_virtual_time_max);
+  for (bool advances = true; advances;) {
+    const auto closed = recorder.history().rounds.size();
+    advances =
+        !hosts.run_until(over, hosts_virtual_time_max) && recorder.history().rounds.size() > closed;
+  }
   return !hosts.any_running();
+}
+
+constexpr const char* nodes_note = "simulated nodes";
+
+/// Simulated hosts share their data, which is dealt anew when the number of nodes changes.
+std::shared_ptr<const checkpoint> with_other_sites(std::shared_ptr<const checkpoint> saved,
+                                                   const swarm_options& options) {
+  if (!saved || saved->note(nodes_note) == std::to_string(options.nodes)) return saved;
+  auto changed = std::make_shared<checkpoint>(*saved);
+  changed->notes[changed_sites_note] = "the sites differ";
+  return changed;
 }
 
 run_history run_on_simulated_hosts(const scenario& drawn) {
@@ -160,17 +225,23 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
   std::map<std::size_t, std::shared_ptr<memory_ledger>> ledgers;  // they outlive the processes
   std::map<std::size_t, std::shared_ptr<survivor_log>> sums;
   std::uint64_t starts = 0;
+  simulated_organiser organiser(drawn.options);
+  simulated_hosts* world = nullptr;
   const auto plans = [&](std::size_t host, std::shared_ptr<const checkpoint> resumed) {
     plug_ins own;
-    own.resumed = std::move(resumed);
+    const auto& options = world != nullptr && world->machine(host).lists
+                              ? organiser.swarm_of(*world->machine(host).lists)
+                              : drawn.options;
+    own.resumed = with_other_sites(std::move(resumed), options);
     if (drawn.plug) drawn.plug(own, host);
     own.ledger = ledgers.try_emplace(host, std::make_shared<memory_ledger>()).first->second;
-    auto run = prepare(drawn.options, std::move(own)).run;
-    run.home = std::make_shared<const residence>(drawn.options.hosts.list, host, run.graph->nodes(),
+    auto run = prepare(options, std::move(own)).run;
+    run.checkpoint_notes[nodes_note] = std::to_string(options.nodes);
+    run.home = std::make_shared<const residence>(options.hosts.list, host, run.graph->nodes(),
                                                  run.graph->aggregators());
     if (run.options.hosts.through_root) run.home = run.home->through_root(run.options.hosts.list);
-    const auto keys =
-        std::make_shared<const messages::identity>(simulated_identity(drawn.options.seed, host));
+    if (options.hosts.sparse) run.home = run.home->sparse(*run.graph);
+    const auto keys = std::make_shared<const messages::identity>(listed_identity(options, host));
     const auto nonce = run_id_of("", std::to_string(++starts));
     run.agreement = std::make_shared<const agreement_terms>(
         agreement_terms{"", nonce, {keys, &keys->signing()}});
@@ -185,8 +256,16 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
     return run;
   };
   try {
-    simulated_hosts hosts(plans, {drawn.sites, drawn.audit_logs, drawn.replay_rate}, recorder);
-    recorder.history().ended = run_with_faults(hosts, drawn, recorder);
+    const bool has_lists = std::ranges::any_of(drawn.host_faults, &host_fault::changes_list);
+    const auto added =
+        std::ranges::count(drawn.host_faults, host_fault::kind::add, &host_fault::what);
+    simulated_hosts hosts(
+        plans,
+        {drawn.sites, drawn.audit_logs, drawn.replay_rate, has_lists ? organiser.lists() : nullptr,
+         static_cast<std::size_t>(added)},
+        recorder);
+    world = &hosts;
+    recorder.history().ended = run_with_faults(hosts, organiser, drawn, recorder);
   } catch (const std::exception& e) {
     recorder.history().exceptions.emplace_back(e.what());
   }
@@ -238,6 +317,21 @@ void check_resuming(const scenario& drawn, const run_history& whole, checkpoint_
   }
 }
 
+/// Runs it again, with a kill in place of each stop.
+void check_stopping(const scenario& drawn, const run_history& stopped, const run_promises& promised,
+                    invariant_checks& checks) {
+  auto harsh = drawn;
+  bool any = false;
+  for (auto& fault : harsh.host_faults) {
+    if (!fault.is_polite() || fault.changes_list()) continue;
+    fault.what =
+        fault.what == host_fault::kind::stop ? host_fault::kind::resume : host_fault::kind::restart;
+    any = true;
+  }
+  if (any && !promised.undisturbed_hosts.empty())
+    check_gentle_stop(stopped, run_scenario(harsh), promised.undisturbed_hosts, checks);
+}
+
 /// A kind of actor whose failure ends the run.
 actor_kind kind_to_fail(const scenario& drawn) {
   constexpr std::array kinds{actor_kind::link, actor_kind::monitor, actor_kind::supervisor};
@@ -273,7 +367,9 @@ seed_report simulate_scenario(const scenario& drawn) {
   report.outcome = history.results.empty() ? "no_result" : to_string(history.results[0].stopped_by);
   report.trace = trace_of(history);
   check_history(history, report.checks);
-  check_promises(history, promises_of(drawn), report.checks);
+  const auto promised = promises_of(drawn);
+  check_promises(history, promised, report.checks);
+  check_stopping(drawn, history, promised, report.checks);
 
   const auto kind = kind_to_fail(drawn);
   const auto handled_before = figures_of(kind).messages;

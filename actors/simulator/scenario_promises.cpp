@@ -1,4 +1,7 @@
 #include "actors/simulator/scenario_promises.hpp"
+#include "actors/core/identity/agreement_message.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/network/membership/host_quorum.hpp"
 
 #include <algorithm>
 
@@ -17,6 +20,79 @@ bool has_timely_links(const scenario& drawn) {
                        work + 8 * (links.latency + links.jitter) < o.rounds.deadline;
   return links.loss == 0 && links.partitions.empty() && o.faults.absent == 0 &&
          o.faults.absences.empty() && in_time;
+}
+
+/// Whether these hosts are a majority, and give the rule what it needs.
+bool can_go_on(const scenario& drawn, const host_set& hosts, bool with_rule = true) {
+  plug_ins own;
+  if (drawn.plug) drawn.plug(own, std::nullopt);
+  auto run = prepare(drawn.options, std::move(own)).run;
+  run.options.hosts.continue_with = host_rule::majority;
+  run.home = std::make_shared<const residence>(run.options.hosts.list, 0, run.graph->nodes(),
+                                               run.graph->aggregators());
+  run.agreement = std::make_shared<const agreement_terms>();
+  auto rule = quorum_of(run);
+  if (!drawn.options.hosts.needs_majority()) rule.majorities.clear();
+  if (!with_rule) rule.can_aggregate = nullptr;
+  return rule.is_met(hosts);
+}
+
+/// Whether there are backup roots, and a majority of the hosts never restarts.
+bool remembers_terms(const scenario& drawn) {
+  const auto& hosts = drawn.options.hosts;
+  const auto restarts = std::ranges::count_if(drawn.host_faults, [](const auto& one) {
+    return one.what <= host_fault::kind::leave || one.what >= host_fault::kind::stop;
+  });
+  return !hosts.backup_roots.empty() &&
+         2 * restarts < std::ranges::count_if(
+                            hosts.list, [](const auto& one) { return !one.is_seat(); });
+}
+
+/// With a majority rule, every host that is not lost for good finishes if those are enough.
+std::map<std::string, messages::duration> hosts_that_return(const scenario& drawn) {
+  const auto& o = drawn.options;
+  std::map<std::string, messages::duration> back_at;
+  host_set survivors;
+  for (std::size_t i = 0; i < o.hosts.list.size(); ++i) {
+    messages::duration back{};
+    bool is_lost = o.hosts.list[i].is_seat();
+    for (const auto& fault : drawn.host_faults) {
+      const bool is_removed = fault.what == host_fault::kind::remove;
+      if (is_removed ? i + 1 != o.hosts.list.size()
+                     : fault.host != i || fault.what == host_fault::kind::add)
+        continue;
+      is_lost = is_lost || is_removed || fault.what == host_fault::kind::kill;
+      if (fault.what != host_fault::kind::full_disk)
+        back = std::max<messages::duration>(back, fault.at + fault.length);
+    }
+    survivors.push_back(!is_lost);
+    if (!is_lost) back_at[o.hosts.list[i].name] = back;
+  }
+  const bool is_tree = drawn.topology == "star" || drawn.topology == "hierarchy";
+  const auto is_backup = [&](const auto& name) { return back_at.contains(name); };
+  const bool has_root =
+      survivors.front() ||
+      (std::ranges::any_of(o.hosts.backup_roots, is_backup) && remembers_terms(drawn));
+  const bool has_trusted = !o.aggregation.trusted;
+  // A new list needs a majority of the old one, without the machine that is replaced.
+  auto remaining = survivors;
+  for (const auto& fault : drawn.host_faults) {
+    if (fault.what != host_fault::kind::replace) continue;
+    remaining[fault.host] = false;
+    if (!can_go_on(drawn, remaining, false)) return {};
+    remaining = survivors;
+  }
+  // Voters without a common update may never agree, and the run warns of that.
+  // Nor are links timely for them if a message takes longer than their wait.
+  const bool may_disagree = o.coordination.mode == coordination_mode::vote &&
+                            (o.rounds.quorum <= 0.5 || o.emulate.latency > o.coordination.wait);
+  const bool crashes = !o.faults.crashes.empty() || !drawn.message_crashes.empty();
+  // A sample, or the buckets that a crash leaves, may be too few for the rule by chance.
+  const bool may_lack_updates = o.rounds.sample < 1 || (o.secure_aggregation.enabled && crashes);
+  if ((is_tree && !has_root) || !has_trusted || may_disagree || may_lack_updates ||
+      !can_go_on(drawn, survivors))
+    return {};
+  return back_at;
 }
 
 /// The hosts without faults, if they have the root, a quorum and a majority.
@@ -41,8 +117,10 @@ std::set<std::string> hosts_that_finish(const scenario& drawn) {
   const bool has_root =
       names.contains(o.hosts.list.front().name) ||
       std::ranges::any_of(backups, [&](const auto& name) { return names.contains(name); });
-  const bool flat = std::holds_alternative<starling::topology::mesh>(o.topology) ||
-                    (std::holds_alternative<starling::topology::star>(o.topology) && has_root);
+  const bool is_tree = drawn.topology == "star" || drawn.topology == "hierarchy";
+  host_set survivors;
+  for (const auto& host : o.hosts.list) survivors.push_back(names.contains(host.name));
+  const bool flat = (!is_tree || has_root) && can_go_on(drawn, survivors);
   // Secure sums, votes and samples have quorums of their own.
   const bool one_quorum = !o.secure_aggregation.enabled &&
                           o.coordination.mode == coordination_mode::gossip &&
@@ -61,26 +139,30 @@ run_promises promises_of(const scenario& drawn) {
   const bool withstood = liars == 0 || (defence != nullptr && o.aggregation.changes.empty() &&
                                         liars <= defence->byzantine_max);
   const bool has_root = drawn.topology == "star" || drawn.topology == "hierarchy";
-  const bool parts_go_on = !has_root &&
+  const bool parts_go_on = !has_root && !o.hosts.needs_majority() &&
                            (o.rounds.quorum <= 0.5 || o.rounds.mode == round_mode::asynchronous) &&
                            !drawn.host_faults.empty();
-  // Elsewhere a host saves its own model, and the faults may have taken its neighbours.
-  const bool keeps_neighbours = drawn.host_faults.empty() || drawn.topology == "star" ||
-                                drawn.topology == "mesh" || drawn.topology == "hierarchy";
+
   run_promises promised{.bounded_influence = liars > 0 && withstood &&
                                              std::holds_alternative<objective::none>(o.objective),
                         .learns = withstood &&
                                   std::ranges::count(drawn.features, "easy_task") > 0 &&
-                                  keeps_neighbours && has_timely_links(drawn),
+                                  has_timely_links(drawn),
                         .one_result = drawn.on_hosts() && !parts_go_on};
-  if (drawn.on_hosts() && liars == 0 && has_timely_links(drawn))
-    promised.finishing_hosts = hosts_that_finish(drawn);
-  const auto restarts = std::ranges::count_if(
-      drawn.host_faults, [](const auto& one) { return one.what <= host_fault::kind::leave; });
+  if (drawn.on_hosts() && liars == 0 && has_timely_links(drawn)) {
+    if (o.hosts.needs_majority()) {
+      promised.back_at = hosts_that_return(drawn);
+    } else {
+      promised.finishing_hosts = hosts_that_finish(drawn);
+    }
+    for (std::size_t i = 0; i < o.hosts.list.size(); ++i) {
+      if (!o.hosts.list[i].is_seat() &&
+          std::ranges::count(drawn.host_faults, i, &host_fault::host) == 0)
+        promised.undisturbed_hosts.insert(o.hosts.list[i].name);
+    }
+  }
   promised.remembers_terms =
-      !o.hosts.backup_roots.empty() &&
-      2 * restarts < std::ranges::count_if(
-                         o.hosts.list, [](const auto& one) { return !one.is_seat(); });
+      remembers_terms(drawn) && std::ranges::none_of(drawn.host_faults, &host_fault::changes_list);
   return promised;
 }
 

@@ -67,8 +67,11 @@ TEST_CASE("simulator: both kinds of injected crash restart a node, and are no fa
 
 TEST_CASE("simulator: a leaf that has signed its epsilon does not train for a restarted root") {
   // Of the nine nodes, the root's host has four. It restarts after the fifth and last round.
-  const auto history =
-      actors::run_scenario(actors::draw_scenario(72103493, deploy::small_swarm_reader()));
+  auto drawn = actors::draw_scenario(72103493, deploy::small_swarm_reader());
+  drawn.options.hosts.continue_with = host_rule::quorum;  // or the leaves would wait for the root
+  drawn.options.checkpoint.automatic = false;
+  drawn.host_faults.pop_back();
+  const auto history = actors::run_scenario(drawn);
   REQUIRE(history.results.size() == 2);
   CHECK(history.results[0].succeeded());
   CHECK_FALSE(history.results[1].succeeded());

@@ -211,6 +211,8 @@ inline const std::vector<other_keys> keys_not_tried{
      "hosts.policy hosts.ask_gateway hosts.keep_majority hosts.bans hosts.ban_after "
      "hosts.peers_max hosts.buffer_max hosts.minimum hosts.backup_roots hosts.through_root "
      "rounds.work_max exchange.send_ahead hosts.prefer_swarm_model"},
+    {"they concern hosts that fail; healing_test.cpp and the simulator draw them with the features",
+     "hosts.continue_with hosts.sparse checkpoint.automatic topology.neighbours"},
     {"it needs the default deadline; emulated_delays_test.cpp pairs it with every feature",
      "rounds.wait_for_emulation"},
     {"it only sets other keys; a case of its own pairs it with every feature", "swarm.edition"},

@@ -13,11 +13,12 @@ simulated_hosts::simulated_hosts(plan_factory plans, network_options network,
       network_(std::move(network)),
       recorder_(&recorder),
       random_(messages::substream(recorder.history().options.seed, "replays")),
-      hosts_(recorder.history().options.hosts.list.size()) {
+      hosts_(recorder.history().options.hosts.list.size() + network_.spare_machines) {
   network_.sites.resize(hosts_.size());
   for (std::size_t host = 0; host < hosts_.size(); ++host) {
-    machine(host) = {.site = network_.sites[host], .keeps_log = network_.audit_logs};
-    start(host, nullptr);
+    machine(host) = {
+        .site = network_.sites[host], .keeps_log = network_.audit_logs, .lists = network_.lists};
+    if (host + network_.spare_machines < hosts_.size()) start(host, nullptr);
   }
   // A run begins without its guests.
   if (recorder.history().options.hosts.list.back().is_seat())
@@ -46,6 +47,13 @@ void simulated_hosts::start(std::size_t host, std::shared_ptr<const checkpoint> 
   auto run = plans_(host, std::move(resumed));
   auto& self = hosts_[host];
   ++self.starts;
+  recorder_->at_host(host);
+  recorder_->record(run_history::started{run.graph, {run.rounds_before()}});
+  for (std::uint32_t i = 0; self.starts > 1 && i < run.graph->members(); ++i) {
+    const bool may_have_moved =
+        !run.options.hosts.backup_roots.empty() && run.home->moves_with_root({i});
+    if (run.lives_here({i}) || may_have_moved) recorder_->record(run_history::restarted{{i}});
+  }
   self.running = true;
 
   self.process = std::make_unique<simulated_process>(std::move(run), *this, *recorder_);
@@ -69,16 +77,25 @@ void simulated_hosts::kill(std::size_t host) {
 
 void simulated_hosts::restart(std::size_t host, bool resume) {
   if (hosts_[host].running) return;
-  const auto& history = recorder_->history();
-  const residence home(history.options.hosts.list, host, history.graph->nodes(),
-                       history.graph->aggregators());
-  for (std::uint32_t i = 0; i < history.graph->members(); ++i) {
-    const bool may_have_moved =
-        !history.options.hosts.backup_roots.empty() && home.moves_with_root({i});
-    recorder_->at_host(home.here());
-    if (home.lives_here({i}) || may_have_moved) recorder_->record(run_history::restarted{{i}});
-  }
-  start(host, resume ? hosts_[host].process->last_checkpoint() : nullptr);
+  start(host, resume && hosts_[host].process ? hosts_[host].process->last_checkpoint() : nullptr);
+}
+
+void simulated_hosts::start_new_machine(std::size_t host) {
+  kill(host);
+  auto& own = machine(host);
+  own = {.site = own.site, .keeps_log = own.keeps_log, .lists = own.lists};
+  start(host, nullptr);
+}
+
+void simulated_hosts::change_list(std::size_t host) {
+  hosts_[host].restarts = true;
+  at(now_ + std::chrono::milliseconds(50), [this, host, starts = hosts_[host].starts] {
+    hosts_[host].restarts = false;
+    const auto& listed = machine(host).lists->latest().hosts;
+    if (hosts_[host].starts == starts && host < listed.size() &&
+        listed[host].peer == process(host).peer())
+      restart(host, true);
+  });
 }
 
 void simulated_hosts::heal(std::size_t host) {
@@ -88,7 +105,8 @@ void simulated_hosts::heal(std::size_t host) {
 }
 
 bool simulated_hosts::any_running() const {
-  return std::ranges::any_of(hosts_, &host_state::running);
+  return std::ranges::any_of(hosts_,
+                             [](const host_state& one) { return one.running || one.restarts; });
 }
 
 void simulated_hosts::at(messages::time_point when, action what) {
@@ -122,7 +140,7 @@ void simulated_hosts::tick(std::size_t host) {
 void simulated_hosts::dial(std::size_t from, std::size_t to) {
   schedule(from, now_ + 2 * std::max(machine(from).site.delay, machine(to).site.delay),
            [this, from, to] {
-             if (!reaches(from, to))
+             if (!reaches(from, to) || machine(to).has_moved || !process(to).knows(from))
                return process(from).courier_to(to).dialled(0, true, "no answer");
              const connection_id id = connections_ += 2;
              sockets_[id] = {from, to, now_};
@@ -166,7 +184,7 @@ void simulated_hosts::drain(connection_id which) {
     if (const auto* piece = std::get_if<messages::parcel>(&*what)) {
       take_parcel(which, *piece);
     } else if (const auto* said = std::get_if<messages::greeting>(&*what);
-               said != nullptr && end.host < end.other) {
+               said != nullptr && which % 2 == 1) {  // the end that was dialled
       receiver.visited(which, *said);
     } else {
       receiver.receive(which, *std::move(what));

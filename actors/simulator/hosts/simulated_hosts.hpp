@@ -26,6 +26,8 @@ class simulated_hosts {
     std::vector<host_site> sites{};  ///< By host; those that are missing have the defaults.
     bool audit_logs = false;
     double replay_rate = 0;  ///< The probability that a copy of an envelope arrives again later.
+    std::shared_ptr<const host_lists> lists{};  ///< That all machines have at first.
+    std::size_t spare_machines = 0;             ///< For hosts that are added later.
   };
 
   /// Starts every host of the recorder's swarm. `recorder` must outlive this.
@@ -41,6 +43,10 @@ class simulated_hosts {
   /// Starts a new process for a host that has none, from its last checkpoint if `resume` is set.
   /// Throws: what the plan factory throws; the host then stays down.
   void restart(std::size_t host, bool resume);
+  /// Likewise, on another machine: without a checkpoint, a log, or a list that it has run.
+  void start_new_machine(std::size_t host);
+  /// The process of `host` has ended for a new list, and starts again if that names it.
+  void change_list(std::size_t host);
   /// Until `heal`, nothing passes between this host and any other.
   void cut(std::size_t host) { hosts_[host].cut = true; }
   void heal(std::size_t host);
@@ -80,6 +86,7 @@ class simulated_hosts {
     std::unique_ptr<simulated_process> process;
     std::uint64_t starts = 0;
     bool running = false;
+    bool restarts = false;  ///< It is between two lists of hosts.
     bool asleep = false;
     bool cut = false;
 

@@ -42,9 +42,25 @@ messages::identity simulated_identity(std::uint64_t seed, std::size_t host) {
   return {signing, drawn_key_seed<messages::agreement_seed>(random)};
 }
 
+messages::identity simulated_identity(std::uint64_t seed, std::size_t host,
+                                      std::size_t generation) {
+  return simulated_identity(seed, host + generation * listed_hosts_max);
+}
+
+messages::identity listed_identity(const swarm_options& options, std::size_t host) {
+  constexpr std::size_t generations_max = 16;
+  const auto& listed = options.hosts.list[host];
+  for (std::size_t generation = 0; generation < generations_max && !listed.is_seat();
+       ++generation) {
+    auto keys = simulated_identity(options.seed, host, generation);
+    if (messages::to_hex(keys.id().bytes()) == listed.peer) return keys;
+  }
+  return simulated_identity(options.seed, host);
+}
+
 std::shared_ptr<const own_identity> simulated_self(const plan& run, messages::wall_time now) {
   const auto& listed = run.options.hosts.list[run.home->here()];
-  auto keys = simulated_identity(run.options.seed, run.home->here());
+  auto keys = listed_identity(run.options, run.home->here());
   messages::registration_terms terms;
   terms.roles = roles_of(listed);
   if (listed.is_seat())

@@ -7,6 +7,7 @@
 #include "actors/audit/log/log_file_driver.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/network/host/settings/host_settings.hpp"
+#include "actors/network/membership/host_lists.hpp"
 #include "messages/types/random.hpp"
 
 namespace starling::actors {
@@ -55,6 +56,11 @@ struct simulated_machine {
   bool keeps_log = false;
 
   bool clock_has_jumped = false;
+  bool has_moved = false;  ///< Nobody can dial it.
+  bool says_it_returns = true;
+  std::shared_ptr<const host_lists> lists{};  ///< Those on its disk.
+  std::uint64_t list_run = 0;
+  std::vector<std::string> absent{};  ///< After a change of the list: not to be waited for.
 
   void move_clock(std::chrono::seconds by) {
     site.clock_offset += by;
@@ -72,6 +78,12 @@ Seed drawn_key_seed(messages::random_source& random) {
 
 /// The keys of a simulated host. They follow from the seed, so they protect nothing.
 [[nodiscard]] messages::identity simulated_identity(std::uint64_t seed, std::size_t host);
+/// Those of the machine that has taken the place of so many before it.
+[[nodiscard]] messages::identity simulated_identity(std::uint64_t seed, std::size_t host,
+                                                    std::size_t generation);
+/// Those that the list of `options` names.
+[[nodiscard]] messages::identity listed_identity(const swarm_options& options, std::size_t host);
+
 /// With its registration. The first host invites all guests.
 [[nodiscard]] std::shared_ptr<const own_identity> simulated_self(const plan& run,
                                                                  messages::wall_time now);

@@ -12,8 +12,9 @@ using messages::node_id;
 
 template <class Step>
 void simulated_members::step(node_id id, const Step& run) {
-  auto& member = members_[id];
-  if (!member.core) return;
+  const auto found = members_.find(id);
+  if (found == members_.end() || !found->second.core) return;
+  auto& member = found->second;
   recorder_->at_host(plan_->home->here());
   effects todo;
   try {
@@ -63,7 +64,13 @@ void simulated_members::spawn(node_id id, std::size_t incarnation) {
 
 void simulated_members::wake_all(bool late, bool new_term) {
   for (std::uint32_t i = 0; i < plan_->graph->members(); ++i) {
-    if (!(late && !plan_->resumed) && !(new_term && plan_->home->moves_with_root({i}))) continue;
+    const bool has_moved = i >= plan_->graph->nodes() &&
+                           members_.contains({i}) != plan_->lives_here({i}) &&
+                           plan_->home->has_movable_aggregators(plan_->home->first_host_of({i}));
+    if (has_moved) plan_->home->note_move();
+    if (!has_moved && !(late && !plan_->resumed) &&
+        !(new_term && plan_->home->moves_with_root({i})))
+      continue;
     members_.erase({i});
     if (!plan_->lives_here({i})) continue;
     spawn({i}, 1);

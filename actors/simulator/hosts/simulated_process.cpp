@@ -4,6 +4,7 @@
 
 #include "actors/audit/audit_log_driver.hpp"
 #include "actors/core/external/topics_driver.hpp"
+#include "actors/network/membership/host_quorum.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/privacy/private_training.hpp"
 #include "actors/simulator/hosts/simulated_hosts.hpp"
@@ -66,7 +67,7 @@ simulated_process::simulated_process(plan run, simulated_hosts& world, history_r
       recorder_(&recorder),
       host_(run.home->here()),
       plan_(start(std::move(run))),
-      session_(muster_of(*plan_, {}), plan_, settings_, *this),
+      session_(muster_of(*plan_, settings_.absent), plan_, settings_, *this),
       progress_(plan_, plan_->start),
       members_(plan_, *this, recorder),
       round_(plan_->rounds_before()),
@@ -87,7 +88,8 @@ std::shared_ptr<const plan> simulated_process::start(plan run) {
     run.privacy->follow_swarm();
     run.options.rounds.max = run.privacy->last_round();
   }
-  run.presence = std::make_shared<host_presence>(run.home->hosts());
+  if (!run.presence) run.presence = std::make_shared<host_presence>(run.home->hosts());
+  run.saves_on_stop = run.options.checkpoint.enabled() && !run.split;
   run.presence->set_protocol(host_, host_protocol::v4);
   run.between_hosts = std::make_shared<host_counters>();
   for (const auto& host : run.options.hosts.list) run.between_hosts->each.emplace_back(host.name);
@@ -95,6 +97,7 @@ std::shared_ptr<const plan> simulated_process::start(plan run) {
   settings_.self = simulated_self(run, wall_clock());
   settings_.bans = world_->machine(host_).bans;
   if (run.agreement) settings_.binding.emplace();
+  follow_lists(run);
   settings_.on_news = [this](std::string_view host, std::string_view news, run_cause cause) {
     notices_.push_back(std::string(host) + ": " + std::string(news));
     if (cause == run_cause::host_lost || cause == run_cause::host_left)
@@ -112,6 +115,29 @@ std::shared_ptr<const plan> simulated_process::start(plan run) {
   how.host = std::make_shared<const host_settings>(settings_);
   work_.emplace(run, how, false);
   return std::make_shared<const plan>(std::move(run));
+}
+
+void simulated_process::follow_lists(plan& run) {
+  auto& machine = world_->machine(host_);
+  settings_.expects_restart = [this, &machine] { return is_stopping_ && machine.says_it_returns; };
+  if (!machine.lists) return;
+  run.lists = machine.lists;
+  run.list_run_before = machine.list_run;
+  settings_.binding.value()[host_list_setting] = label_of(run.lists->latest());
+  settings_.read_lists = [&machine] { return machine.lists; };
+  settings_.on_new_list = [&machine](const host_lists& /*lists*/, std::vector<std::string> absent) {
+    machine.absent = std::move(absent);
+  };
+  for (const auto& name : std::exchange(machine.absent, {})) {
+    const auto& list = run.options.hosts.list;
+    settings_.absent.push_back(static_cast<std::size_t>(
+        std::ranges::find(list, name, &host_options::name) - list.begin()));
+  }
+}
+
+void simulated_process::stop() {
+  is_stopping_ = true;
+  interrupt();
 }
 
 void simulated_process::open_log(const plan& run) {
@@ -202,7 +228,9 @@ void simulated_process::publish(std::vector<round_report> closed) {
                       std::move(message.state)});
   for (const auto& one : closed) {
     round_ = one.round;
-    recorder_->history().rounds.push_back({host_, one});
+    if (plan_->lists) world_->machine(host_).list_run = plan_->lists->latest().number;
+    recorder_->history().rounds.push_back(
+        {host_, one, now().time_since_epoch(), recorder_->history().events.size()});
     if (settings_.audit) settings_.audit->append(round_record(one, {}, {}));
     count(plan_->between_hosts->rounds_closed);
     session_.closed({one.round});
@@ -239,7 +267,7 @@ void simulated_process::settle() {
     }
     for (const auto& one : figures(counters()))
       result_->between_hosts[std::string(one.name)] += one.value;
-    recorder_->history().results.push_back(*result_);
+    if (!changes_list()) recorder_->history().results.push_back(*result_);
     if (settings_.audit) settings_.audit->finish(result_record(*result_, {}));
     exit_by_ = now() + (result_->succeeded() ? plan_->options.hosts.finish_within
                                              : std::chrono::seconds(1));
@@ -247,7 +275,10 @@ void simulated_process::settle() {
   const bool settled = !settings_.audit || settings_.audit->step(now(), has_succeeded());
   // After what it has still handed to its couriers.
   if (exit_by_ && (settled || now() >= *exit_by_))
-    schedule(now() + std::chrono::microseconds(1), [this] { world_->kill(host_); });
+    schedule(now() + std::chrono::microseconds(1), [this] {
+      world_->kill(host_);
+      if (changes_list()) world_->change_list(host_);
+    });
 }
 
 }  // namespace starling::actors

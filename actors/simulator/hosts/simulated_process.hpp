@@ -27,6 +27,9 @@ class simulated_process final : public session_environment {
   ~simulated_process() override;
 
   [[nodiscard]] courier& courier_to(std::size_t host);
+  [[nodiscard]] bool knows(std::size_t host) const { return couriers_.contains(host); }
+  [[nodiscard]] std::size_t hosts_linked() const { return couriers_.size(); }
+  [[nodiscard]] const std::string& peer() const { return plan_->options.hosts.list[host_].peer; }
   void schedule(messages::time_point when, std::function<void()> action);
   void report(const member_report& what);
   void report_gone(messages::node_id member, const std::string& why) {
@@ -36,6 +39,9 @@ class simulated_process final : public session_environment {
   void to_courier(std::size_t host, courier_order order) override;
   /// As Ctrl-C does.
   void interrupt() override;
+
+  /// As SIGTERM does.
+  void stop();
 
   /// The last round that has closed here.
   [[nodiscard]] std::uint64_t round() const { return round_; }
@@ -57,7 +63,11 @@ class simulated_process final : public session_environment {
   void depart(farewell how) override;
 
   std::shared_ptr<const plan> start(plan run);
+  [[nodiscard]] bool changes_list() const {
+    return plan_->presence->changes_list && !is_stopping_ && !result_->succeeded();
+  }
   void open_log(const plan& run);
+  void follow_lists(plan& run);
   void post(posting_wanted what);
   void tick();
   void publish(std::vector<round_report> closed);
@@ -79,6 +89,7 @@ class simulated_process final : public session_environment {
   std::optional<farewell> departure_;
   std::optional<messages::time_point> exit_by_;
   std::uint64_t round_;
+  bool is_stopping_ = false;
   std::vector<std::string> notices_;
   std::shared_ptr<const checkpoint> checkpoint_;
 };

@@ -87,6 +87,7 @@ history_recorder::history_recorder(const plan& run, std::vector<message_crash> c
 
 void history_recorder::on_receive(const messages::letter& message) {
   if (is_heartbeat(message)) return;
+  if (message.to.value >= received_.size()) received_.resize(message.to.value + 1);
   const auto count = ++received_[message.to.value];
   const auto due = [&](const message_crash& c) {
     return c.node == message.to && c.message == count;
@@ -116,7 +117,9 @@ void history_recorder::on_crash(messages::node_id member, const std::exception& 
 std::string trace_of(const run_history& history) {
   messages::content_hash hash;
   for (const auto& event : history.events) {
-    if (std::holds_alternative<run_history::envelope>(event.what)) continue;
+    if (std::holds_alternative<run_history::envelope>(event.what) ||
+        std::holds_alternative<run_history::started>(event.what))
+      continue;
     hash.add(static_cast<std::uint64_t>(event.at.count()));
     hash.add(event.what.index());
     if (const auto* in = std::get_if<run_history::received>(&event.what)) {

@@ -44,6 +44,10 @@ enum class invariant : unsigned char {
   micro_batch_counts_once,
   stages_agree_on_step,
   failure_is_reported,
+  progress,
+  no_lost_training,
+  gentle_stop,
+  true_counts,
 };
 
 inline constexpr auto invariant_names = std::to_array<std::string_view>({"RoundsIncrease",
@@ -76,9 +80,12 @@ inline constexpr auto invariant_names = std::to_array<std::string_view>({"Rounds
                                                                          "NoRepeatedSecureRound",
                                                                          "MicroBatchCountsOnce",
                                                                          "StagesAgreeOnStep",
-                                                                         "FailureIsReported"});
-static_assert(invariant_names.size() ==
-              static_cast<std::size_t>(invariant::failure_is_reported) + 1);
+                                                                         "FailureIsReported",
+                                                                         "Progress",
+                                                                         "NoLostTraining",
+                                                                         "GentleStop",
+                                                                         "TrueCounts"});
+static_assert(invariant_names.size() == static_cast<std::size_t>(invariant::true_counts) + 1);
 
 constexpr std::string_view to_string(invariant which) {
   return invariant_names[static_cast<std::size_t>(which)];

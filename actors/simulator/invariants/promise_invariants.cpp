@@ -5,6 +5,7 @@
 #include <map>
 
 #include "actors/core/checkpoint/root_state.hpp"
+#include "actors/simulator/invariants/healing_invariants.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 
@@ -18,6 +19,17 @@ const messages::letter* sent_by_honest_node(const run_history& history,
   const auto* out = std::get_if<run_history::sent>(&event.what);
   if (out == nullptr || out->message.from.value >= history.options.nodes) return nullptr;
   return history.is_honest(out->message.from) ? &out->message : nullptr;
+}
+
+std::set<std::string> lying_hosts(const run_history& history) {
+  std::set<std::string> lying;
+  std::uint32_t node = 0;
+  for (const auto& host : history.options.hosts.list) {
+    for (std::size_t i = 0; i < host.nodes; ++i) {
+      if (!history.is_honest({node++})) lying.insert(host.name);
+    }
+  }
+  return lying;
 }
 
 /// Honest training moves no parameter of the small models by more than a few units, and the attacks
@@ -36,22 +48,12 @@ void check_influence(const run_history& history, invariant_checks& checks) {
     if (report != nullptr && history.is_honest(report->member))
       check(report->model, report->round.value);
   }
-  if (!history.options.hosts.list.empty()) return;
+  const auto lying = lying_hosts(history);
   for (const auto& result : history.results) {
+    if (lying.contains(result.host)) continue;
     check(result.model, result.rounds);
     if (result.swarm_model) check(result.swarm_model->parameters, result.rounds);
   }
-}
-
-std::set<std::string> lying_hosts(const run_history& history) {
-  std::set<std::string> lying;
-  std::uint32_t node = 0;
-  for (const auto& host : history.options.hosts.list) {
-    for (std::size_t i = 0; i < host.nodes; ++i) {
-      if (!history.is_honest({node++})) lying.insert(host.name);
-    }
-  }
-  return lying;
 }
 
 void check_accusations(const run_history& history, invariant_checks& checks) {
@@ -170,6 +172,11 @@ void check_promises(const run_history& history, const run_promises& promised,
 
   check_recount(history, checks);
   check_accusations(history, checks);
+  if (!history.options.hosts.list.empty()) {
+    check_progress(history, promised.back_at, checks);
+    check_lost_training(history, checks);
+    check_counts(history, checks);
+  }
   if (promised.remembers_terms && history.buckets) check_secure_takeovers(history, checks);
   for (const auto* result : honest) {
     if (!promised.learns || !result->succeeded()) continue;

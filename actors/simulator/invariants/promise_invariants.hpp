@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -15,6 +16,10 @@ struct run_promises {
   bool one_result = false;         ///< No part of the swarm is asked to go on by itself.
   std::set<std::string> finishing_hosts{};  ///< They have enough others to finish with.
   bool remembers_terms = false;  ///< There are backup roots, and only a minority ever restarts.
+  /// With a majority rule: the hosts that must finish, and when their last fault ends.
+  std::map<std::string, messages::duration> back_at{};
+  /// The hosts without faults, where links are timely and nobody lies.
+  std::set<std::string> undisturbed_hosts{};
 };
 
 /// The invariants that hold under conditions, or for honest hosts.

@@ -30,6 +30,8 @@ class round_checker {
       check_report(*report, event.at);
     } else if (const auto* restart = std::get_if<run_history::restarted>(&event.what)) {
       state_of(restart->member) = {.last_report_at = event.at};
+    } else if (const auto* start = std::get_if<run_history::started>(&event.what)) {
+      graphs_[host_] = start->graph.get();
     } else if (std::holds_alternative<run_history::connection_lost>(event.what)) {
       all_hosts_present_ = false;
     }
@@ -53,11 +55,16 @@ class round_checker {
 
   /// A replaced root may go on for a round beside the new one, so each host's is checked by itself.
   member_state& state_of(node_id id) {
-    return members_[{id, id.value < history_->graph->nodes() ? 0 : host_}];
+    return members_[{id, id.value < graph().nodes() ? 0 : host_ + 1}];
   }
 
+  /// It changes with the list of hosts.
+  [[nodiscard]] const topology& graph() const {
+    const auto found = graphs_.find(host_);
+    return found == graphs_.end() ? *history_->graph : *found->second;
+  }
   [[nodiscard]] bool asynchronous() const { return rounds_->mode == round_mode::asynchronous; }
-  [[nodiscard]] bool tree() const { return history_->graph->aggregators() > 0; }
+  [[nodiscard]] bool tree() const { return graph().aggregators() > 0; }
 
   static std::string closing(const member_report& r) {
     return "member " + std::to_string(r.member.value) + " closed round " +
@@ -75,7 +82,7 @@ class round_checker {
     }
     // This is how a root that has restarted takes its children back to an earlier round.
     if (std::holds_alternative<messages::request_update>(message.what) &&
-        history_->graph->parent(message.to) == message.from) {
+        graph().parent(message.to) == message.from) {
       state.closed = {};
       state.sent.clear();
     }
@@ -85,6 +92,7 @@ class round_checker {
     auto& state = state_of(message.from);
     if (const auto* request = std::get_if<messages::request_update>(&message.what)) {
       state.requested = request->round;
+      asked_.emplace(message.from, request->round, message.to);
     } else if (const auto* part = std::get_if<messages::shard_request>(&message.what)) {
       state.requested = std::max(state.requested, part->round);
     }
@@ -122,6 +130,16 @@ class round_checker {
     state.last_report_at = at;
   }
 
+  /// Only a node that has lost a host takes substitutes, and only those that it has asked. One that
+  /// skips rounds has asked in one of them, and has got the latest update.
+  [[nodiscard]] bool has_asked(const member_report& report, node_id peer,
+                               const member_state& state) const {
+    for (auto round = report.round; round > state.closed; --round.value) {
+      if (asked_.contains({report.member, round, peer})) return true;
+    }
+    return false;
+  }
+
   void check_senders(const member_report& report, const std::vector<node_id>& expected,
                      member_state& state) {
     std::set<node_id> seen;
@@ -135,7 +153,9 @@ class round_checker {
       checks_->check(invariant::one_update_per_sender, seen.insert(peer).second,
                      with(" that counted twice"));
       if (tree() || !asynchronous()) {
-        checks_->check(invariant::only_expected_senders, std::ranges::count(expected, peer) > 0,
+        const bool is_substitute = !tree() && !all_hosts_present_ && has_asked(report, peer, state);
+        checks_->check(invariant::only_expected_senders,
+                       is_substitute || std::ranges::count(expected, peer) > 0,
                        with(", which does not send to it in that round"));
       }
       if (peer == report.member) continue;
@@ -166,7 +186,7 @@ class round_checker {
   void check_silent(const member_report& report, member_state& state, messages::duration at) {
     if (report.missing.empty()) return;
     const auto& how = history_->options.aggregation;
-    auto f = aggregation::byzantine_max(how, history_->graph->nodes());
+    auto f = aggregation::byzantine_max(how, graph().nodes());
     for (const auto& change : how.changes) f = std::max(f, change.byzantine.value_or(0));
     const bool waited = at - state.last_report_at >= rounds_->deadline;
     const bool known = std::ranges::includes(state.silent, report.missing);
@@ -205,12 +225,17 @@ class round_checker {
   }
 
   [[nodiscard]] std::vector<node_id> expected_senders(node_id member, round_number round) const {
-    const round_roster roster(history_->options);
+    auto options = std::optional<swarm_options>();
+    if (graph().nodes() != history_->options.nodes) {  // the sample is of the hosts' new list
+      options = history_->options;
+      options->nodes = graph().nodes();
+    }
+    const round_roster roster(options ? *options : history_->options);
     std::vector<node_id> senders;
-    history_->graph->sources(member, round, senders);
+    graph().sources(member, round, senders);
     std::erase_if(senders, [&](node_id sender) {
-      if (sender == history_->graph->parent(member)) return true;
-      if (sender.value >= history_->graph->nodes()) return expected_senders(sender, round).empty();
+      if (sender == graph().parent(member)) return true;
+      if (sender.value >= graph().nodes()) return expected_senders(sender, round).empty();
       return !asynchronous() && !roster.drawn(sender, round);
     });
     if (!tree() && roster.active(member, round)) senders.push_back(member);
@@ -221,6 +246,8 @@ class round_checker {
   const round_options* rounds_;
   invariant_checks* checks_;
   std::map<std::pair<node_id, std::size_t>, member_state> members_;
+  std::map<std::size_t, const topology*> graphs_;
+  std::set<std::tuple<node_id, round_number, node_id>> asked_;  ///< Who, for which update.
   std::size_t host_ = 0;
   bool all_hosts_present_ = true;
 };

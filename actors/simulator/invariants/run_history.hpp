@@ -37,8 +37,13 @@ struct run_history {
   };
   /// From here on, a round may close without the nodes of some host.
   struct connection_lost {};
+  /// A process of the event's host begins, from a checkpoint of round `resumed` if that is not 0.
+  struct started {
+    std::shared_ptr<const topology> graph;
+    messages::round_number resumed;
+  };
   struct event {
-    std::variant<sent, received, member_report, restarted, envelope, connection_lost> what;
+    std::variant<sent, received, member_report, restarted, envelope, connection_lost, started> what;
     messages::duration at{};  ///< Since the start. Exact for reports, a lower bound for the rest.
     std::size_t host = 0;
   };
@@ -51,6 +56,8 @@ struct run_history {
   struct closed_round {
     std::size_t host = 0;  ///< 0 in one process.
     round_report report;
+    messages::duration at{};        ///< On hosts.
+    std::size_t events_before = 0;  ///< On hosts.
   };
 
   swarm_options options;

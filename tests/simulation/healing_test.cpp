@@ -1,0 +1,290 @@
+#include <algorithm>
+#include <string>
+
+#include <doctest/doctest.h>
+
+#include "actors/core/reports/host_presence.hpp"
+#include "actors/simulator/invariants/run_invariants.hpp"
+#include "actors/simulator/scenario_promises.hpp"
+#include "tests/simulation/written_scenario.hpp"
+
+using namespace starling;
+using namespace std::chrono_literals;
+using actors::invariant;
+
+namespace {
+
+using fault_kind = actors::host_fault::kind;
+
+/// One node on each host, rounds of a second, and the defaults of edition 2.
+actors::scenario healing_swarm(const std::string& topology, const std::string& settings,
+                               std::size_t hosts = 5, std::uint64_t rounds = 24) {
+  auto drawn = written_scenario(
+      "topology.kind=" + topology + "; swarm.nodes=" + std::to_string(hosts) +
+          "; rounds.max=" + std::to_string(rounds) + (settings.empty() ? "" : "; " + settings),
+      std::vector<std::size_t>(hosts, 1));
+  drawn.topology = topology == "hierarchical" ? "hierarchy" : topology;
+  auto& o = drawn.options;
+  o.faults.work = 1s;
+  o.rounds.wait_for_emulation = true;
+  o.hosts.agree_on_model = true;
+  o.hosts.continue_with = host_rule::majority;
+  o.hosts.return_within = 2min;
+  o.checkpoint = {.path = "simulated.checkpoint", .automatic = true};
+  if (topology == "hierarchical") {
+    o.hosts.list[0].role = host_role::coordinator;
+    o.hosts.list[1].role = o.hosts.list[3].role = host_role::aggregator;
+  }
+  return drawn;
+}
+
+/// Checks all invariants, and that so many hosts sign one record. Returns their results.
+std::vector<run_result> healed_results(const actors::scenario& drawn, std::size_t hosts) {
+  const auto history = actors::run_scenario(drawn);
+  actors::invariant_checks checks;
+  actors::check_history(history, checks);
+  actors::check_promises(history, actors::promises_of(drawn), checks);
+  for (const auto& one : checks.violations) FAIL_CHECK(one.detail);
+  auto results = history.results;
+  std::erase_if(results, [](const run_result& one) { return !one.succeeded(); });
+  REQUIRE(results.size() == hosts);
+  for (const auto& one : results) {
+    CHECK(one.rounds == drawn.options.rounds.max);
+    CHECK(one.agreed.value().record == results.front().agreed.value().record);
+    CHECK(one.agreed.value().signatures.size() == hosts);
+  }
+  return results;
+}
+
+std::vector<std::uint64_t> counts_of(const run_result& result) {
+  std::vector<std::uint64_t> counts;
+  for (const auto& site : result.agreed.value().record.sites) counts.push_back(site.rounds);
+  return counts;
+}
+
+bool has_warning_about(const run_result& result, const std::string& text) {
+  return std::ranges::any_of(
+      result.warnings, [&](const auto& warning) { return warning.find(text) != warning.npos; });
+}
+
+/// As if one more host ran a release that does not heal.
+void remove_healing(actors::plan& run) {
+  const auto hosts = run.home->hosts();
+  run.presence = std::make_shared<actors::host_presence>(hosts + 1);
+  run.presence->set_protocol(hosts, actors::host_protocol::v4);
+  run.presence->set_heals(hosts, false);
+}
+
+void fails_without(invariant which, actors::scenario drawn, void (*remove)(actors::scenario&)) {
+  INFO(std::string(to_string(which)));
+  const auto guarded = actors::simulate_scenario(drawn);
+  for (const auto& one : guarded.checks.violations) FAIL_CHECK(one.detail);
+  CHECK(guarded.checks.count(which) > 0);
+  remove(drawn);
+  CHECK(actors::simulate_scenario(drawn).checks.violated(which));
+}
+
+}  // namespace
+
+TEST_CASE("healing: each invariant fails without its guard") {
+  const auto without_healing = [](actors::scenario& drawn) { drawn.tamper = remove_healing; };
+  auto ring = healing_swarm("ring", "aggregation.byzantine=1", 5, 10);
+  ring.host_faults = {{fault_kind::kill, 3, 2500ms}};
+  fails_without(invariant::progress, ring, without_healing);
+
+  auto mesh = healing_swarm("mesh", "aggregation.byzantine=1", 3, 14);
+  mesh.host_faults = {{fault_kind::restart, 1, 8500ms, 1s}, {fault_kind::restart, 2, 8500ms, 1s}};
+  fails_without(invariant::no_lost_training, mesh, without_healing);
+
+  auto slow = healing_swarm("mesh", "rounds.quorum=0.6", 5, 12);
+  slow.options.faults.slow = 1;
+  slow.options.faults.slow_factor = 3;
+  fails_without(invariant::true_counts, slow, without_healing);
+
+  auto star = healing_swarm("star", "", 3, 10);
+  star.host_faults = {{fault_kind::stop, 0, 2500ms, 2s}};
+  fails_without(invariant::gentle_stop, star,
+                [](actors::scenario& drawn) { drawn.stops_are_final = true; });
+}
+
+TEST_CASE("healing: a ring closes around two lost hosts, and a defended one around one") {
+  auto ring = healing_swarm("ring", "", 5, 10);
+  ring.host_faults = {{fault_kind::kill, 1, 3500ms}, {fault_kind::kill, 3, 3500ms}};
+  const auto results = healed_results(ring, 3);
+  CHECK(counts_of(results.front()) == std::vector<std::uint64_t>{10, 3, 10, 3, 10});
+  for (const auto& one : results) CHECK(one.per_round.back().accepted == 3);
+
+  auto defended = healing_swarm("ring",
+                                "aggregation.byzantine=1; adversaries.nodes=[4]; "
+                                "adversaries.scale=1e6",
+                                6, 16);
+  defended.host_faults = {{fault_kind::restart, 3, 3500ms, 3s}};
+  for (const auto& one : healed_results(defended, 6)) {
+    if (one.host != "e") CHECK(one.loss < 3);
+  }
+}
+
+TEST_CASE("healing: the root takes over a lost aggregator, and gives it back") {
+  auto drawn = healing_swarm("hierarchical", "", 5, 10);
+  drawn.host_faults = {{fault_kind::kill, 3, 3500ms}};
+  CHECK(counts_of(healed_results(drawn, 4).front()) ==
+        std::vector<std::uint64_t>{10, 10, 10, 3, 10});
+
+  drawn = healing_swarm("hierarchical", "", 5, 24);
+  drawn.options.hosts.silence_max = 2s;
+  drawn.host_faults = {{fault_kind::stop, 3, 3500ms, 1s}};
+  const auto counts = counts_of(healed_results(drawn, 5).front());
+  CHECK(counts[4] == 24);
+  CHECK(counts[3] >= 21);
+}
+
+TEST_CASE("healing: a mesh keeps one model when a host fetches the server's moments") {
+  auto drawn = healing_swarm("mesh", "server.kind=nesterov", 5, 14);
+  drawn.host_faults = {{fault_kind::restart, 3, 4500ms, 2s}};
+  const auto results = healed_results(drawn, 5);
+  for (const auto& one : results)
+    CHECK(one.per_round.back().loss == results[0].per_round.back().loss);
+}
+
+TEST_CASE("healing: rounds are repeated if too few hosts hold the state, and the result says so") {
+  auto drawn = healing_swarm("gossip", "aggregation.byzantine=1", 5, 14);
+  const auto undisturbed = healed_results(drawn, 5).front().swarm_model.value().loss;
+  for (const std::size_t host : {2U, 3U, 4U})
+    drawn.host_faults.push_back({fault_kind::restart, host, 8500ms, 1s});
+  const auto results = healed_results(drawn, 5);
+  CHECK(std::ranges::count_if(
+            results, [](const auto& one) { return has_warning_about(one, "were repeated"); }) == 3);
+  CHECK(results.front().swarm_model.value().loss < 1.02 * undisturbed);
+}
+
+TEST_CASE("healing: a root without its disk continues from the nodes' model, with their counts") {
+  auto drawn = healing_swarm("star", "", 5, 12);
+  drawn.host_faults = {{fault_kind::restart, 0, 6500ms, 2s}};
+  const auto history = actors::run_scenario(drawn);
+  CHECK(std::ranges::count_if(history.rounds, [](const auto& one) {
+          return one.host == 0 && one.report.accepted > 0;
+        }) == 12);
+  CHECK(counts_of(healed_results(drawn, 5).front()) == std::vector<std::uint64_t>(5, 12));
+}
+
+TEST_CASE("healing: a new machine for a root with a backup continues from the nodes' model") {
+  auto drawn = healing_swarm("star", "", 5, 12);
+  drawn.options.hosts.backup_roots = {"b"};
+  drawn.host_faults = {{fault_kind::replace, 0, 6500ms, 50ms}};
+  const auto counts = counts_of(healed_results(drawn, 5).front());
+  CHECK(counts[4] == 12);
+}
+
+TEST_CASE("healing: hosts that are too few wait, and continue when a majority is back") {
+  for (const std::string topology : {"gossip", "mesh", "star"}) {
+    CAPTURE(topology);
+    auto drawn = healing_swarm(topology, "", 5, 12);
+    drawn.host_faults = {{fault_kind::kill, 4, 2500ms},
+                         {fault_kind::kill, 3, 3500ms},
+                         {fault_kind::restart, 2, 4500ms, 90s}};
+    CHECK(healed_results(drawn, 3).front().agreed.value().record.sites[0].rounds == 12);
+  }
+}
+
+TEST_CASE("healing: a host that has moved is reached at its new address") {
+  auto drawn = healing_swarm("ring", "", 5, 14);
+  drawn.host_faults = {{fault_kind::move, 2, 2500ms, 1s}};
+  CHECK(counts_of(healed_results(drawn, 5).front())[2] >= 10);
+}
+
+TEST_CASE("healing: every machine is replaced during one run") {
+  for (const std::string topology : {"gossip", "ring", "hierarchical"}) {
+    CAPTURE(topology);
+    auto drawn =
+        healing_swarm(topology, topology == "gossip" ? "aggregation.byzantine=1" : "", 5, 40);
+    const auto undisturbed = healed_results(drawn, 5).front().swarm_model.value().loss;
+    for (int host = 0; host < 5; ++host) {
+      drawn.host_faults.push_back(
+          {fault_kind::replace, static_cast<std::size_t>(host), 2500ms + host * 8s, 1s});
+    }
+    const auto result = healed_results(drawn, 5).front();
+    CHECK(result.swarm_model.value().loss < 1.05 * undisturbed);
+    for (const auto count : counts_of(result)) CHECK(count >= 33);
+  }
+}
+
+TEST_CASE("healing: hosts are added and removed during a run") {
+  for (const std::string topology : {"gossip", "star"}) {
+    CAPTURE(topology);
+    auto drawn = healing_swarm(topology, "", 5, 16);
+    drawn.host_faults = {{fault_kind::add, 0, 4500ms, 1s}};
+    const auto counts = counts_of(healed_results(drawn, 6).front());
+    CHECK(counts.at(0) >= 15);
+    CHECK(counts.at(5) >= 7);
+    drawn.host_faults = {{fault_kind::remove, 4, 4500ms, 1s}};
+    CHECK(counts_of(healed_results(drawn, 4).front()).size() == 4);
+  }
+}
+
+TEST_CASE("healing: with sparse links a swarm survives a restart, and a minority waits") {
+  for (const std::string topology : {"gossip", "ring"}) {
+    CAPTURE(topology);
+    auto drawn =
+        healing_swarm(topology, topology == "gossip" ? "topology.neighbours=10" : "", 18, 12);
+    drawn.options.hosts.sparse = true;
+    drawn.host_faults = {{fault_kind::restart, 7, 1500ms, 1s}, {fault_kind::kill, 8, 3500ms}};
+    const auto counts = counts_of(healed_results(drawn, 17).front());
+    CHECK(counts[0] == 12);
+    CHECK(counts[8] == 3);
+  }
+  auto drawn = healing_swarm("ring", "", 18, 12);
+  drawn.options.hosts.sparse = true;
+  drawn.options.hosts.return_within = 10s;
+  for (std::size_t host = 0; host < 9; ++host)
+    drawn.host_faults.push_back({fault_kind::kill, host, 2500ms});
+  const auto results = actors::run_scenario(drawn).results;
+  CHECK(std::ranges::count(results, stop_reason::hosts_gone, &run_result::stopped_by) == 9);
+}
+
+TEST_CASE("healing: a slow site that no other host uses is not counted, and a warning says so") {
+  auto drawn = healing_swarm("mesh", "rounds.quorum=0.6", 5, 12);
+  drawn.options.faults.slow = 1;
+  drawn.options.faults.slow_factor = 3;
+  const auto result = healed_results(drawn, 5).front();
+  CHECK(counts_of(result)[0] == 0);
+  CHECK(has_warning_about(result, "has used any update of: a"));
+}
+
+TEST_CASE("healing: a slow branch that its parent does without is not counted") {
+  for (const std::size_t layers : {2U, 3U}) {
+    CAPTURE(layers);
+    const std::size_t hosts = layers == 2 ? 9 : 8;
+    auto drawn = healing_swarm("hierarchical",
+                               "rounds.quorum=0.5; topology.layers=" + std::to_string(layers) +
+                                   "; topology.branching=" + (layers == 2 ? "3" : "2"),
+                               hosts, 8);
+    drawn.options.faults.slow = layers == 2 ? 3 : 2;
+    drawn.options.faults.slow_factor = 3;
+    const auto counts = counts_of(healed_results(drawn, hosts).front());
+    CHECK(counts[0] + counts[1] == 0);
+    CHECK(std::ranges::max(counts) == 8);
+  }
+}
+
+TEST_CASE("healing: one lying node of a host's two does not choose a mesh's agreed model") {
+  for (std::uint64_t rounds = 2; rounds < 8; ++rounds) {  // the hashes' order differs
+    auto drawn = written_scenario(
+        "topology.kind=mesh; aggregation.byzantine=1; adversaries.nodes=[0]; "
+        "adversaries.claims=[model]; adversaries.scale=1e6; rounds.max=" +
+            std::to_string(rounds),
+        {2, 2, 3});
+    for (const auto& result : healed_results(drawn, 3))
+      CHECK(std::ranges::max(result.model.values()) < 100);
+  }
+}
+
+TEST_CASE("healing: up to f hosts cannot prevent the agreed model by omitting its key") {
+  auto drawn = healing_swarm("gossip", "aggregation.byzantine=1", 5, 4);
+  drawn.tamper = [](actors::plan& run) {
+    run.options.hosts.agree_on_model = run.home->here() != 4;
+  };
+  const auto results = actors::run_scenario(drawn).results;
+  CHECK(std::ranges::count_if(results, [](const auto& one) {
+          return one.succeeded() && one.swarm_model.has_value();
+        }) == 4);
+}
