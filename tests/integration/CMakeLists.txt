@@ -128,6 +128,8 @@ if(TARGET starling)
   starling_script_test("integration: five hosts over a network that loses, delays and breaks"
     network_test.py ${program} GROUP network SERIAL)
 
+  starling_script_test("integration: hosts fail, return and change, and the swarm heals"
+    healing/healing_test.py ${program} --short GROUP network SERIAL)
   starling_script_test("integration: hosts wait for what is slow, and explain what fails"
     connections_test.py ${program} GROUP slow)
   starling_script_test("integration: the privacy example learns more with a larger budget"
