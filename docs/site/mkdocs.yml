@@ -206,6 +206,7 @@ nav:
           - docs/protocols/http-channels.md
           - docs/protocols/nat.md
           - docs/protocols/hosts.md
+          - docs/protocols/healing.md
           - docs/protocols/membership.md
           - docs/protocols/vote.md
           - docs/protocols/cosigning.md
@@ -309,5 +310,6 @@ nav:
           - docs/decisions/0053-defaults-that-were-unsafe.md
           - docs/decisions/0054-two-compilers-in-the-quick-build.md
           - docs/decisions/0055-every-actor-has-an-owner.md
+          - docs/decisions/0056-healing.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
