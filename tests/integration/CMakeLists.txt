@@ -130,6 +130,13 @@ if(TARGET starling)
 
   starling_script_test("integration: hosts fail, return and change, and the swarm heals"
     healing/healing_test.py ${program} --short GROUP network SERIAL)
+  starling_script_test("integration: swarms with boards, secure sums or privacy heal"
+    healing/features_test.py ${program} GROUP network)
+  if(TARGET starling_python AND NOT STARLING_SANITIZE)
+    set(name "integration: swarms of Python scripts and clients heal")
+    starling_script_test(${name} healing/python_test.py ${program} GROUP network)
+    set_tests_properties(${name} PROPERTIES ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
+  endif()
   starling_script_test("integration: hosts wait for what is slow, and explain what fails"
     connections_test.py ${program} GROUP slow)
   starling_script_test("integration: the privacy example learns more with a larger budget"

@@ -11,6 +11,12 @@ ACCURACY_DIFFERENCE_MAX = 0.01
 
 def judge(swarm):
     """Waits for the end. Returns figures for the reader, or raises `Failure`."""
+    results, counts = check_result(swarm)
+    return f"counts {list(counts.values())}, {check_training(swarm, results)}"
+
+
+def check_result(swarm):
+    """Waits for one verified record with true counts. Returns the results and the counts."""
     swarm.wait_for_end()
     failed = [host for host in swarm.up() if host.process.returncode != 0]
     require(all(host in swarm.may_fail for host in failed), statuses(failed))
@@ -23,7 +29,7 @@ def judge(swarm):
     if not swarm.has_older_hosts:  # they count by another rule
         for host, result in results.items():
             check_count(swarm, host, result, counts)
-    return f"counts {list(counts.values())}, {check_training(swarm, results)}"
+    return results, counts
 
 
 def one_record(swarm, results):

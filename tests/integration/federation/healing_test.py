@@ -1,0 +1,65 @@
+#!/usr/bin/python3
+"""A federation's run goes on while a site is away. Usage: healing_test.py STARLING"""
+import json
+import re
+import signal
+
+import consortium
+from consortium import until
+
+SITES = (*consortium.THREE, "east", "centre")
+# A plan cannot emulate work, so the steps make the run outlast the start of a site.
+ROUNDS, STEPS = 200, 500
+ROUNDS_AWAY = 20
+# Around each start of the hosts, a site may train a round that nobody uses.
+COUNT_DIFFERENCE_MAX = 5
+
+
+class Healing(consortium.Consortium):
+    def train(self, topology, rounds):
+        """The learning rate is so low that the loss falls to the end."""
+        return self.submit("--minimum=4", "--set=aggregation.byzantine=1",
+                           f"--set=topology.kind={topology}", f"--set=rounds.max={rounds}",
+                           f"--set=strategy.local_steps={STEPS}",
+                           "--set=strategy.learning_rate=0.00001")
+
+    def closed(self, site, run):
+        """The rounds that the site's host has evaluated. The hub hears of them later."""
+        logs = "".join(log.read_text() for log in self.folder.glob(f"{site}/runs/{run}*/log"))
+        return {int(number) for number in re.findall(r'"round (\d+)/\d+ +loss \d', logs)}
+
+    def wait_for_round(self, site, run, number):
+        until(lambda: max(self.closed(site, run), default=0) >= number)
+
+    def check_return(self, topology, away, how):
+        self.found(SITES)
+        run = self.train(topology, ROUNDS)
+        self.wait_for_round(away, run, 4)
+        self.processes[away].send_signal(how)
+        self.processes[away].wait()
+        self.wait_for_round("north", run, max(self.closed(away, run)) + ROUNDS_AWAY)
+        self.serve(away)
+        found = self.verified(run)
+        self.assertEqual(found["result_signers"], sorted(SITES))
+        self.assertEqual(found["figures"]["rounds"], ROUNDS)
+
+        records = [json.loads(file.read_text())["result_record"]["sites"]
+                   for file in self.folder.glob(f"*/runs/{run}*/report/run.json")]
+        self.assertEqual(records, records[:1] * len(SITES))
+        for site in records[0]:
+            self.assertAlmostEqual(site["rounds"], len(self.closed(site["host"], run)),
+                                   delta=COUNT_DIFFERENCE_MAX, msg=site["host"])
+            self.assertEqual(site["rounds"] < ROUNDS - COUNT_DIFFERENCE_MAX, site["host"] == away)
+
+        shorter = self.verified(self.train(topology, ROUNDS * 3 // 4))
+        self.assertLess(found["figures"]["loss"], shorter["figures"]["loss"])
+
+    def test_a_killed_site_returns_to_gossip(self):
+        self.check_return("gossip", "west", signal.SIGKILL)
+
+    def test_the_first_site_stops_and_returns_to_a_ring(self):
+        self.check_return("ring", "centre", signal.SIGTERM)
+
+
+if __name__ == "__main__":
+    consortium.main()
