@@ -150,8 +150,15 @@ void draw_healing(scenario& drawn) {
   o.checkpoint.automatic = !o.privacy.protects_members() || o.privacy.danger_seeded_noise;
   o.checkpoint.path = "simulated.checkpoint";
   const bool has_guests = o.hosts.list.back().is_seat();
-  const bool is_fixed =
+  bool is_fixed =
       drawn.topology == "ring" || drawn.topology == "torus" || drawn.topology == "regular";
+  if (auto* gossip = std::get_if<starling::topology::gossip>(&o.topology);
+      gossip != nullptr && !gossip->pull && !gossip->adaptive && o.nodes >= 7 &&
+      random.below(2) == 0) {
+    gossip->neighbours = 4;
+    drawn.features.emplace_back("fixed_neighbours");
+    is_fixed = true;
+  }
   o.hosts.sparse = is_fixed && !has_guests && o.population.move.empty() && random.below(2) == 0;
   if (o.hosts.sparse) drawn.features.emplace_back("sparse");
   // Each takeover skips two secure rounds, and some must be left.

@@ -20,6 +20,7 @@ struct parameters {
 inline const std::vector<parameters> all_parameters{
     {"", "swarm.seed=8; swarm.nodes=5; rounds.max=7"},
     {"topology.kind=gossip", "topology.pull=true"},
+    {"topology.kind=gossip; topology.fanout=2; swarm.nodes=6", "topology.neighbours=2"},
     {"aggregation.rule=centered_clipping", "aggregation.derive_radius=false"},
     {"aggregation.rule=auto; aggregation.byzantine=1", "aggregation.threat=backdoor"},
     {"topology.kind=hierarchical; swarm.nodes=9", "topology.layers=3", effect::report},
@@ -212,7 +213,7 @@ inline const std::vector<other_keys> keys_not_tried{
      "hosts.peers_max hosts.buffer_max hosts.minimum hosts.backup_roots hosts.through_root "
      "rounds.work_max exchange.send_ahead hosts.prefer_swarm_model"},
     {"they concern hosts that fail; healing_test.cpp and the simulator draw them with the features",
-     "hosts.continue_with hosts.sparse checkpoint.automatic topology.neighbours"},
+     "hosts.continue_with hosts.sparse checkpoint.automatic"},
     {"it needs the default deadline; emulated_delays_test.cpp pairs it with every feature",
      "rounds.wait_for_emulation"},
     {"it only sets other keys; a case of its own pairs it with every feature", "swarm.edition"},
