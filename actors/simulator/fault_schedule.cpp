@@ -74,6 +74,18 @@ void add_host_faults(scenario& drawn, messages::random_source& random) {
   }
 }
 
+/// A second host restarts while the swarm may still be adapting to the last fault.
+void draw_following_restart(scenario& drawn, messages::random_source& random) {
+  const auto last = drawn.host_faults.back();
+  const auto host = random.below(2) == 0 ? 0 : random.below(drawn.options.hosts.list.size());
+  if (random.below(2) == 0 || last.changes_list() ||
+      std::ranges::count(drawn.host_faults, host, &host_fault::host) > 0)
+    return;
+  drawn.host_faults.push_back(
+      {random.below(2) == 0 ? host_fault::kind::stop : host_fault::kind::resume, host,
+       last.at + last.length + draw_span(random, 4000), draw_span(random, 4000)});
+}
+
 }  // namespace
 
 void draw_fault_schedule(scenario& drawn, messages::random_source& random) {
@@ -195,6 +207,7 @@ void draw_healing(scenario& drawn) {
   if (next.what == kind::replace || next.what == kind::remove)
     std::erase_if(drawn.host_faults, [&](const host_fault& one) { return one.host == next.host; });
   drawn.host_faults.push_back(next);
+  draw_following_restart(drawn, random);
 }
 
 }  // namespace starling::actors

@@ -97,6 +97,7 @@ std::function<std::shared_ptr<const actors::host_lists>()> list_watcher(const ho
                                                                         news_listener on_news) {
   struct watch {
     fs::file_time_type handled{};
+    unsigned polls = 0;
     unsigned mismatches = 0;
     std::string told{};
   };
@@ -108,8 +109,13 @@ std::function<std::shared_ptr<const actors::host_lists>()> list_watcher(const ho
     };
     std::error_code missing;
     const auto written = fs::last_write_time(beside_key(flags, actors::host_lists_file), missing);
-    if (missing || written == state->handled) return nullptr;
+    // The swarm file may have come alone.
+    constexpr unsigned polls_per_look = 20;
+    const bool is_known = written == state->handled;
+    if (missing || (is_known && state->mismatches == 0 && ++state->polls % polls_per_look != 0))
+      return nullptr;
     const auto next = flags.read_swarm ? flags.read_swarm() : std::optional(running);
+    if (is_known && !next) return nullptr;
     const auto lists = next ? own_host_lists(flags, *next)
                             : messages::failure{std::string("the swarm file cannot be read")};
     // The two files arrive one after the other.

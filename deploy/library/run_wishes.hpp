@@ -89,7 +89,8 @@ struct host_flags {
   std::function<void(std::vector<std::string> absent)> on_new_list{};
   /// The run sets it to the agreed descriptions of the data that its checkpoint has, in msgpack.
   std::vector<std::byte> notices{};
-  bool connects_to_all = false;  ///< Despite `hosts.sparse`.
+  std::vector<std::string> finished_runs{};  ///< The run sets it, as `host_settings` has it.
+  bool connects_to_all = false;              ///< Despite `hosts.sparse`.
 };
 
 /// What is asked of a run beside its figures.

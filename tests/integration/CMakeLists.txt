@@ -132,6 +132,8 @@ if(TARGET starling)
     healing/healing_test.py ${program} --short GROUP network SERIAL)
   starling_script_test("integration: swarms with boards, secure sums or privacy heal"
     healing/features_test.py ${program} GROUP network)
+  starling_script_test("integration: operators forget files, flags and old checkpoints"
+    healing/operator_test.py ${program} GROUP network)
   if(TARGET starling_python AND NOT STARLING_SANITIZE)
     set(name "integration: swarms of Python scripts and clients heal")
     starling_script_test(${name} healing/python_test.py ${program} GROUP network)

@@ -138,6 +138,20 @@ TEST_CASE("healing: the root takes over a lost aggregator, and gives it back") {
   CHECK(counts[3] >= 21);
 }
 
+TEST_CASE("healing: a root that restarts has given back the aggregators that it had taken") {
+  for (const auto how : {fault_kind::stop, fault_kind::resume, fault_kind::restart}) {
+    auto drawn = healing_swarm("hierarchical", "", 5, 16);
+    drawn.host_faults = {{fault_kind::stop, 3, 3500ms, 1s}, {how, 0, 7500ms, 2s}};
+    CHECK(counts_of(healed_results(drawn, 5).front())[4] == 16);
+  }
+}
+
+TEST_CASE("healing: the only host of a defended mesh that has not restarted keeps its count") {
+  auto drawn = healing_swarm("mesh", "aggregation.byzantine=1", 3, 14);
+  drawn.host_faults = {{fault_kind::restart, 1, 8500ms, 1s}, {fault_kind::restart, 2, 8500ms, 1s}};
+  CHECK(counts_of(healed_results(drawn, 3).front()) == std::vector<std::uint64_t>(3, 14));
+}
+
 TEST_CASE("healing: a mesh keeps one model when a host fetches the server's moments") {
   auto drawn = healing_swarm("mesh", "server.kind=nesterov", 5, 14);
   drawn.host_faults = {{fault_kind::restart, 3, 4500ms, 2s}};

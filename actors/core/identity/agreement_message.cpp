@@ -74,10 +74,12 @@ std::optional<agreement_message> decode_agreement(std::span<const std::uint8_t> 
   constexpr std::uint64_t round_max = std::uint64_t{1} << 62U;
   if (message->own_data.size() > mark_bytes_max || message->your_data.size() > mark_bytes_max)
     return std::nullopt;
-  for (std::size_t i = 0; i < message->used.size(); ++i) {
-    const auto& site = message->used[i];
-    const bool ascends = i == 0 || message->used[i - 1].host < site.host;
-    if (!ascends || !site.rounds.is_valid(round_max)) return std::nullopt;
+  for (const auto* entries : {&message->used, &message->used_of_removed}) {
+    for (std::size_t i = 0; i < entries->size(); ++i) {
+      const auto& site = (*entries)[i];
+      const bool ascends = i == 0 || (*entries)[i - 1].host < site.host;
+      if (!ascends || !site.rounds.is_valid(round_max)) return std::nullopt;
+    }
   }
   return *std::move(message);
 }

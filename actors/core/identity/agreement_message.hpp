@@ -69,12 +69,15 @@ struct agreement_message {
   std::string record_hash{};
   std::string own_data{};   ///< With a hello: a mark of its data that only the sender can check.
   std::string your_data{};  ///< The first such mark that the run has had of the recipient.
+  /// With a hello or a report: as `used`, for the sites that only earlier lists have.
+  std::vector<site_usage> used_of_removed{};
 
   static constexpr auto name = "agreement";
   static constexpr auto fields(auto& self) {
     return std::tie(self.what, self.number, self.size, self.text, self.record, self.loss,
                     self.accuracy, self.bytes, self.nonce, self.established, self.used,
-                    self.counts_use, self.returns, self.record_hash, self.own_data, self.your_data);
+                    self.counts_use, self.returns, self.record_hash, self.own_data, self.your_data,
+                    self.used_of_removed);
   }
 };
 

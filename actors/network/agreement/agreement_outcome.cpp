@@ -136,6 +136,9 @@ void add_record(const plan& run, const host_table& hosts, const agreed_record& r
   if (result.succeeded()) {
     warn_of_sites(run, agreed, result);
     warn_of_isolation(run, hosts, result);
+    if (const auto removed = hosts.removed().text(); !removed.empty())
+      result.warn(run_cause::sites_changed,
+                  "the record omits removed sites that have also trained the model: " + removed);
   }
   if (!run.privacy) return;
   std::string rested;

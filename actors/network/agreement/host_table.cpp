@@ -28,10 +28,6 @@ std::string data_mark_of(const plan& run) {
          messages::to_hex(messages::blake3(signature.bytes())).substr(0, 32);
 }
 
-std::string usage_note(const std::string& host, std::size_t layer) {
-  return (layer == 0 ? "" : "layer " + std::to_string(layer + 1) + ' ') + "used rounds of " + host;
-}
-
 std::string hash_of_record(const agreed_record& record) {
   const auto bytes = record_bytes(record);
   return messages::to_hex(messages::blake3(std::as_bytes(std::span(bytes))));
@@ -57,6 +53,7 @@ host_table::host_table(std::shared_ptr<const plan> shared)
       entries_(plan_->home->hosts()),
       nonce_(plan_->agreement->nonce),
       usage_(plan_),
+      removed_(*plan_),
       data_mark_(data_mark_of(*plan_)) {
   if (!plan_->resumed) return;
   established_ = messages::is_lowercase_hex(plan_->resumed->note("nonce"), 32);
@@ -66,6 +63,7 @@ host_table::host_table(std::shared_ptr<const plan> shared)
 }
 
 void host_table::load(const std::map<std::string, std::string>& notes) {
+  removed_.load(notes);
   for (std::size_t i = 0; i < size(); ++i) {
     const auto found = notes.find("rounds of " + plan_->options.hosts.list[i].name);
     std::uint64_t rounds = 0;
@@ -97,6 +95,7 @@ void host_table::replicate(root_state state) {
 
 void host_table::save_into(std::map<std::string, std::string>& notes) const {
   notes["nonce"] = nonce_;
+  removed_.save_into(notes);
   for (std::size_t i = 0; i < size(); ++i) {
     notes["rounds of " + plan_->options.hosts.list[i].name] =
         std::to_string(entries_[i].rounds) + ' ' + std::to_string(entries_[i].last_round);
@@ -140,7 +139,11 @@ void host_table::count_usage_of(const member_report& report) {
   const bool is_alone = plan_->nodes_here() + plan_->roster().observers() == nodes;
   for (std::size_t i = 0; i < report.senders.size(); ++i) {
     auto round = i < report.trained_in.size() ? report.trained_in[i] : report.round;
-    if (round.value == 0) continue;
+    if (round.value == 0) {
+      if (is_peer && report.senders[i].value < nodes)
+        usage_.confirm(plan_->home->host_of(report.senders[i]), report.round.value);
+      continue;
+    }
     if (!is_peer) round = report.round;
     if (report.senders[i].value >= nodes) {
       if (!is_peer) usage_.add_branch(report.senders[i], round.value);
@@ -262,6 +265,7 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
   // With sparse links, a host keeps the counts of its neighbours only.
   if (from.connected || !is_sparse)
     usage_.hear(event.host, message->used, message->what != agreement_message::usage);
+  removed_.hear(message->used_of_removed);
   if (message->what == agreement_message::hello) hear_hello(event.host, *message);
   if (!expand(event.host, *message)) return std::nullopt;
   if (message->what == agreement_message::progress && message->number <= from.chunks)
@@ -372,6 +376,7 @@ void host_table::introduce(std::optional<std::size_t> to) {
   agreement_message hello{agreement_message::hello, plan_->options.rounds.max};
   if (plan_->privacy && hosts[here_].nodes > 0) add_privacy(plan_->privacy->forecast(), hello);
   hello.used = usage_.all();
+  hello.used_of_removed = removed_.all();
   hello.own_data = data_mark_;
   if (to) hello.your_data = entries_[*to].data_mark;
   // With sparse links a hello stays with the neighbour, unless all need its forecast.
@@ -480,6 +485,7 @@ agreement_message host_table::own_report(const run_result& result) const {
   if (plan_->privacy) add_privacy(plan_->privacy->summary(), report);
   if (plan_->privacy && plan_->privacy->refusal()) report.number = 1;
   report.used = usage_.all();
+  report.used_of_removed = removed_.all();
   report.counts_use = true;
   for (std::size_t i = 0; i < size(); ++i) {
     const auto& host = plan_->options.hosts.list[i];

@@ -11,6 +11,7 @@
 #include "actors/core/reports/member_report.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "actors/network/agreement/record_choice.hpp"
+#include "actors/network/agreement/removed_sites.hpp"
 #include "actors/network/agreement/usage_tally.hpp"
 
 namespace starling::actors {
@@ -52,6 +53,7 @@ class host_table {
   [[nodiscard]] bool counts_usage() const;
   /// Whether the run began with other data here than this process has.
   [[nodiscard]] bool has_other_data() const { return has_other_data_; }
+  [[nodiscard]] const removed_sites& removed() const { return removed_; }
   /// To one host, or to all. A report, signature or withdrawal is also this host's own entry.
   void send(agreement_message message, std::optional<std::size_t> to = std::nullopt);
   std::vector<host_message> take_messages() { return std::exchange(outbox_, {}); }
@@ -106,6 +108,7 @@ class host_table {
   bool established_ = false;
   std::vector<host_message> outbox_;
   usage_tally usage_;
+  removed_sites removed_;
   messages::time_point share_usage_at_{};
   std::string data_mark_;
   bool has_other_data_ = false;

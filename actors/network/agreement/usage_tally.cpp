@@ -50,6 +50,14 @@ void usage_tally::add_branch(messages::node_id branch, std::uint64_t round) {
     add(entry_of(site, layer), used);
 }
 
+void usage_tally::confirm(std::size_t site, std::uint64_t round) {
+  const auto claimed = claims_[site].find(site);
+  if (claimed == claims_[site].end()) return;
+  round_set repeated;
+  repeated.insert(round, round);
+  add(site, intersection_of(repeated, claimed->second));
+}
+
 round_set usage_tally::rounds_of(std::size_t site) const {
   auto rounds = known_[site];
   for (std::size_t layer = 1; layer < layers_; ++layer)

@@ -22,6 +22,8 @@ class usage_tally {
   void add(std::size_t entry, const round_set& rounds);
   /// The parent of the aggregator `branch` has used its update.
   void add_branch(messages::node_id branch, std::uint64_t round);
+  /// The site has taken part in a round that is repeated here. That backs its claim of the round.
+  void confirm(std::size_t site, std::uint64_t round);
   /// `is_whole`: it replaces the earlier claims of `host`.
   void hear(std::size_t host, std::span<const site_usage> claimed, bool is_whole);
 

@@ -74,12 +74,16 @@ attendance::notices host_healing::wake() {
   const auto& known = stored_ ? *stored_ : *plan_->lists;
   if (!lists || lists->all.size() <= known.all.size() || !extends(*lists, known)) return {};
   stored_ = lists;
+  const bool is_short_of_hosts = others_->held() && !lists->latest().forced;
   auto news = others_->store_list(
       label_of(lists->latest()),
       majorities_of(plan_->options, *lists, plan_->lists->latest().number), now);
   news.insert(news.begin(), {plan_->options.hosts.list[here_].name,
                              "has stored list " + std::to_string(lists->latest().number) +
-                                 " of the hosts, which takes effect once a majority has"});
+                                 " of the hosts, which takes effect once a majority has" +
+                                 (is_short_of_hosts ? "; if that majority is lost for good, run "
+                                                      "provision again with --danger-force-removal"
+                                                    : "")});
   return news;
 }
 
@@ -92,8 +96,8 @@ bool host_healing::take_list_change() {
   std::vector<std::string> absent;
   for (const auto& host : stored_->latest().hosts) {
     const auto before = std::ranges::find(running, host);
-    if (before == running.end() ||
-        others_->gone(static_cast<std::size_t>(before - running.begin())))
+    const auto number = static_cast<std::size_t>(before - running.begin());
+    if (before == running.end() || others_->gone(number) || !others_->has_stored_list(number))
       absent.push_back(host.name);
   }
   plan_->presence->changes_list = true;
@@ -123,7 +127,10 @@ void host_healing::publish(bool is_ready) {
   report.ran_earlier_list = ran_earlier_list_;
   if (plan_->home->root() == here_ || plan_->home->has_movable_aggregators(here_))
     report.moved = moved_;
-  if (told_ == report) return;
+  // The others still follow the moves that the root's earlier process has made.
+  const bool must_report =
+      plan_->home->root() == here_ && !reports_.contains(here_) && plan_->graph->aggregators() > 1;
+  if (told_ == report && !must_report) return;
   if (told_ && plan_->home->is_sparse() && io_->now() < published_ + flood_period) {
     publish_at_ = published_ + flood_period;
     return;

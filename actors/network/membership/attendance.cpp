@@ -146,9 +146,9 @@ attendance::notices attendance::store_list(std::string label, std::vector<host_m
 
 bool attendance::may_change_list() const {
   if (stored_list_.empty()) return false;
+  if (std::ranges::count(peers_, stored_list_, &peer::running_list) > 0) return true;
   host_set stored(peers_.size());
-  for (std::size_t i = 0; i < peers_.size(); ++i)
-    stored[i] = i == options_.here || peers_[i].stored_list == stored_list_;
+  for (std::size_t i = 0; i < peers_.size(); ++i) stored[i] = has_stored_list(i);
   stored = options_.rule.with_leaves(std::move(stored));
   const auto& all = options_.rule.majorities;
   // A host that is new in the latest list can have no other.
@@ -264,7 +264,8 @@ attendance::notices attendance::wake(time_point now) {
   notices out;
   for (std::size_t i = 0; i < peers_.size(); ++i) {
     if (running_ && peers_[i].gone_at && *peers_[i].gone_at <= now)
-      lose(i, "is gone", out, run_cause::host_lost);
+      lose(i, options_.rule.needs_majority() ? "is not connected" : "is gone", out,
+           run_cause::host_lost);
   }
   judge(now, out);
   return out;
@@ -376,6 +377,12 @@ bool attendance::has_above() const {
   return std::ranges::count(options_.above, true) > 0;
 }
 
+/// A host with a later list may have helped that one into force.
+bool attendance::is_ahead(std::size_t host) const {
+  return number_in_label(peers_[host].stored_list) >
+         std::max(options_.list, number_in_label(stored_list_));
+}
+
 host_set attendance::present(bool hopeful) const {
   host_set hosts(peers_.size());
   for (std::size_t i = 0; i < peers_.size(); ++i) {
@@ -383,10 +390,7 @@ host_set attendance::present(bool hopeful) const {
     const bool is_new = options_.rule.needs_majority() && !p.heard;
     const bool is_seen = (options_.speaks_with[i] && is_there(i) && !is_new) ||
                          (!reachable_.empty() && reachable_[i]);
-    // A host with a later list may have helped that one into force.
-    const bool is_ahead =
-        number_in_label(p.stored_list) > std::max(options_.list, number_in_label(stored_list_));
-    hosts[i] = i == options_.here || p.finished || (hopeful ? !p.left : is_seen && !is_ahead);
+    hosts[i] = i == options_.here || p.finished || (hopeful ? !p.left : is_seen && !is_ahead(i));
   }
   return hosts;
 }
@@ -463,9 +467,12 @@ std::string attendance::names_of(const std::vector<std::uint32_t>& hosts) const 
 }
 
 std::string attendance::missing() const {
-  const auto hosts = missing_hosts();
-  return hosts.empty() && options_.list > 0 ? "the hosts with another list of hosts"
-                                            : names_of(hosts);
+  auto hosts = missing_hosts();
+  if (!hosts.empty() || options_.list == 0) return names_of(hosts);
+  for (std::uint32_t i = 0; i < peers_.size(); ++i) {
+    if (is_ahead(i)) hosts.push_back(i);
+  }
+  return hosts.empty() ? "of the new list" : names_of(hosts) + " (with a newer list of hosts)";
 }
 
 }  // namespace starling::actors

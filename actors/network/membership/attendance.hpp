@@ -90,9 +90,13 @@ class attendance {
                      messages::time_point now);
   /// A host has shown that it runs another list.
   void runs_list(std::size_t host, std::string label) {
-    peers_[host].stored_list = std::move(label);
+    peers_[host].running_list = peers_[host].stored_list = std::move(label);
   }
-  /// Whether so many hosts have stored the same that no earlier list can go on.
+  [[nodiscard]] bool has_stored_list(std::size_t host) const {
+    return host == options_.here || peers_[host].stored_list == stored_list_;
+  }
+  /// Whether a host runs the stored list already, or so many have stored it that no earlier list
+  /// can go on.
   [[nodiscard]] bool may_change_list() const;
   /// What this host has to tell the others now.
   [[nodiscard]] host_report own_report() const;
@@ -147,12 +151,14 @@ class attendance {
     bool stopped = false;                           ///< It has said goodbye, and is expected back.
     bool has_reported = false;
     host_report report{};
-    std::string stored_list{};  ///< It outlasts the connection.
-    bool moved = false;         ///< Its aggregators live here.
+    std::string stored_list{};   ///< It outlasts the connection.
+    std::string running_list{};  ///< If it is not the list of this host.
+    bool moved = false;          ///< Its aggregators live here.
     std::optional<messages::time_point> moves_back_at{};
     std::optional<messages::time_point> stalled_at{};  ///< When its own waiting is long enough.
   };
 
+  [[nodiscard]] bool is_ahead(std::size_t host) const;
   void miss(std::size_t host, messages::time_point now, notices& out);
   void lose(std::size_t host, const char* why, notices& out,
             run_cause cause = run_cause::host_left);

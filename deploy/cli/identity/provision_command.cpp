@@ -205,7 +205,8 @@ void print_new_list(const actors::host_list& list, const provision_arguments& a)
   if (list.forced) {
     std::cout << "The list is forced: if the removed hosts still run, there are two swarms.\n";
   } else if (!a.removed.empty()) {
-    std::cout << "A majority of the earlier list needs both files; removed hosts count too.\n";
+    std::cout << "A majority of the earlier list needs both files; removed hosts count too.\n"
+              << "Copy them from " << output.string() << " to a removed host, and it ends.\n";
   }
   for (const auto& name : a.removed) {
     std::error_code unknown;

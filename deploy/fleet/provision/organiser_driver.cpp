@@ -102,14 +102,17 @@ messages::result<organiser_files, provision_fault> prepare_organiser_files(
     all = *std::move(earlier);
   }
   const auto hosts = actors::listed_hosts(f.swarm.hosts.list);
-  if (wishes.danger_force_removal &&
-      (all.empty() || !actors::removes_host(hosts, all.back().hosts))) {
+  // The removal may be in a list that waits in vain for its majority.
+  bool is_removal = false;
+  for (const auto& list : all)
+    is_removal = (is_removal && !list.forced) || actors::removes_host(hosts, list.hosts);
+  if (wishes.danger_force_removal && !is_removal) {
     return messages::failure{provision_fault{
         true,
-        "--danger-force-removal: this call removes no host of the latest list, and gives none a "
-        "new key; pass it in the call that does"}};
+        "--danger-force-removal: this call removes no host, gives none a new key, and follows no "
+        "list that does"}};
   }
-  const bool changed = all.empty() || all.back().hosts != hosts;
+  const bool changed = all.empty() || all.back().hosts != hosts || wishes.danger_force_removal;
   if (changed) all.push_back({all.size() + 1, hosts, wishes.danger_force_removal});
 
   organiser_files made{.content = actors::sign_host_lists(all, f.swarm.name, organiser)};

@@ -1,3 +1,5 @@
+#include <span>
+#include <sstream>
 #include <system_error>
 #include <utility>
 
@@ -6,6 +8,7 @@
 #include "actors/core/checkpoint/resume.hpp"
 #include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
+#include "actors/network/host/wire/admission.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
@@ -17,9 +20,23 @@ namespace starling::deploy {
 
 namespace {
 
-/// It names the run that has finished, so that the next start does not continue that.
-std::filesystem::path finished_mark(const swarm_options& options) {
+std::filesystem::path finished_runs_file(const swarm_options& options) {
   return options.checkpoint.path.string() + ".finished";
+}
+
+/// A line of that file. No later start continues such a run.
+struct finished_run {
+  std::string nonce;  ///< Of the checkpoint that it has left, or "-".
+  std::string label;
+};
+
+std::vector<finished_run> finished_runs(const swarm_options& options) {
+  std::vector<finished_run> all;
+  const auto text = read_whole(finished_runs_file(options));
+  std::istringstream lines(text ? *text : "");
+  for (finished_run one; lines >> one.nonce >> std::ws && std::getline(lines, one.label);)
+    all.push_back(one);
+  return all;
 }
 
 /// False where the states no longer fit, as when shared data is dealt anew among other nodes.
@@ -54,33 +71,46 @@ std::vector<std::byte> notices_in(const actors::checkpoint& saved) {
 void whole_run::find_own_checkpoint() {
   std::error_code missing;
   const auto& path = options_.checkpoint.path;
-  if (wishes_.resume || !options_.checkpoint.automatic || !is_regular_file(path, missing)) return;
+  if (!options_.checkpoint.automatic || path.empty()) return;
+  const auto finished = finished_runs(options_);
+  for (const auto& one : finished) {
+    if (wishes_.host) wishes_.host->finished_runs.push_back(one.label);
+  }
+  if (wishes_.resume || !is_regular_file(path, missing)) return;
   auto lenient = checkpoints_;
   lenient.accept_other_sites();
   const auto found = lenient.read(path);
   if (!found || found->round.value >= options_.rounds.max ||
       found->host != (wishes_.host ? wishes_.host->name : ""))
     return;
-  if (const auto mark = read_whole(finished_mark(options_));
-      mark && *mark == found->note("nonce") + '\n')
-    return;
+  if (std::ranges::count(finished, found->note("nonce"), &finished_run::nonce) > 0) return;
   wishes_.resume = path;
   recording_.resumed_from = path.string();
+  if (wishes_.before_list_change) return;
   tell(run_news::kind::remark, "the unfinished run in " + path.string() +
                                    " continues after round " + std::to_string(found->round.value) +
                                    "; delete that file to begin anew");
 }
 
 void whole_run::mark_finished(const run_result& result) const {
-  std::error_code missing;
+  constexpr std::size_t runs_max = 1000;
   const auto& path = options_.checkpoint.path;
-  if (!options_.checkpoint.automatic || !result.succeeded() || !is_regular_file(path, missing))
-    return;
-  auto lenient = checkpoints_;
-  lenient.accept_other_sites();
-  const auto last = lenient.read(path);
-  if (!last || last->round.value >= options_.rounds.max) return;
-  const auto written = write_whole(finished_mark(options_), last->note("nonce") + '\n');
+  if (!options_.checkpoint.automatic || path.empty() || !result.succeeded()) return;
+  finished_run ended{"-", actors::run_label(result.run_id, options_.rounds.max)};
+  if (std::error_code missing; is_regular_file(path, missing)) {
+    auto lenient = checkpoints_;
+    lenient.accept_other_sites();
+    const auto last = lenient.read(path);
+    if (last && last->round.value < options_.rounds.max && !last->note("nonce").empty())
+      ended.nonce = last->note("nonce");
+  }
+  if (ended.nonce == "-" && !wishes_.host) return;
+  auto all = finished_runs(options_);
+  all.push_back(std::move(ended));
+  std::string text;
+  for (const auto& one : std::span(all).last(std::min(all.size(), runs_max)))
+    text += one.nonce + ' ' + one.label + '\n';
+  const auto written = write_whole(finished_runs_file(options_), text);
   if (!written) tell(run_news::kind::problem, written.error(), {run_cause::write_failed});
 }
 

@@ -275,11 +275,12 @@ def one_way(swarm):
 
 @event
 def one_link_left(swarm):
-    """For a while, h3 reaches only h0, and thus no majority."""
+    """For a while, h3 reaches only h0, and thus no majority. In a hierarchy, h4 is below it."""
     begin(swarm, 20 + RETURN_ROUNDS)
     swarm.network.split([3], [host.machine for host in without(swarm, pick(swarm, 0, 3))])
     if not lacks_essential_host(swarm, pick(swarm, 3)):
-        swarm.advance(15, without(swarm, pick(swarm, 3)))
+        swarm.advance(15, pick(swarm, 0, 1, 2) if swarm.aggregators else
+                      without(swarm, pick(swarm, 3)))
     swarm.network.heal()
     swarm.advance(2)
 

@@ -16,7 +16,7 @@ import tempfile
 import time
 
 from events import EVENTS
-from provisioned import TOPOLOGIES, Failure, Host, Swarm
+from provisioned import TOPOLOGIES, Failure, Swarm
 from verdict import judge
 
 sys.path.append(str(pathlib.Path(__file__).parents[1]))
@@ -70,10 +70,6 @@ class Cell(Swarm):
             self.entries[0]["role"] = "coordinator"
             for number in aggregators:
                 self.entries[number]["role"] = "aggregator"
-
-    def new_host(self):
-        self.hosts.append(Host(self.folder, len(self.hosts)))
-        return self.hosts[-1]
 
     def keep_logs(self, folder):
         shutil.rmtree(folder, ignore_errors=True)

@@ -124,6 +124,10 @@ class Swarm:
             return f"{self.network.addresses[machine]}:7600"
         return f"127.0.0.1:{hosts.free_ports(1)[0]}"
 
+    def new_host(self):
+        self.hosts.append(Host(self.folder, len(self.hosts)))
+        return self.hosts[-1]
+
     def plan(self, rounds, hard=False):
         """Sets the length of the run, and a learning rate at which the loss falls to its end."""
         self.has_hard_task = hard

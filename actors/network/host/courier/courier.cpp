@@ -98,6 +98,9 @@ void courier::closed(connection_id which) {
     dialer_.try_later();
   }
   if (which == remote_) lose();
+  // If two hosts dial each other at the same moment, each closes one connection as redundant.
+  if (which == greeted_on_ && dials_ && unanswered_ && peer_.run->options.hosts.needs_majority())
+    dialer_.try_again_now();
 }
 
 void courier::tick() {
@@ -157,10 +160,13 @@ void courier::dialled(connection_id to, bool is_channel, const std::string& why)
   has_dialled_back_ = !dials_;
   if (std::exchange(unanswered_, true) && dials_ && !gate_.rejected_here() &&
       !gate_.rejected_there())
-    dialer_.note_unreached("it does not answer the handshake; its log has the reason");
+    dialer_.note_unreached(
+        "it does not answer the handshake; its log has the reason, unless its hosts.list lacks "
+        "this host");
   greeting_sent_ = peer_.io->now();
   transmit(to, greeting(offered_.emplace(peer_.io->fresh_seed())));
   // A second greeting would replace the key that the answer to this one needs.
+  greeted_on_ = to;
   if (!is_channel) return dialer_.postpone();
   pending_ = to;
 }
@@ -204,6 +210,12 @@ void courier::welcome(connection_id from, const messages::greeting& said,
   connection_failure failure{
       connection_failure::key,
       "is rejected: it has another name, or no ticket for a free guest slot"};
+  // When both hosts dial, a greeting can arrive after the next one of the same host.
+  const messages::wall_time sent{std::chrono::microseconds(said.time)};
+  const auto latest = gate_.line().greeted_at();
+  if (known && sent < latest &&
+      sent > latest - std::chrono::ceil<std::chrono::microseconds>(retry_max))
+    return close(from);
   if (!known || !gate_.line().meet(said, own, now, &failure)) {
     dialer_.note_failure(failure);
     count(peer_.totals().strangers);
@@ -236,7 +248,8 @@ void courier::begin() {
   dialer_.connected();
   unanswered_ = false;
   const auto& settings = peer_.settings.binding;
-  if (settings && speaks_v2) announce(settings_topic, announced_settings(*settings));
+  if (settings && speaks_v2)
+    announce(settings_topic, announced_settings(*settings) + gate_.announced_runs());
   binding_ = speaks_v2 && remote_ != relay_.id ? peer_.io->channel_binding(remote_) : std::string();
   if (!binding_.empty()) announce(channel_topic, binding_);
   // A host of an earlier release may wait for this one to speak, so equal marks admit at once.

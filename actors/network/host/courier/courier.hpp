@@ -80,6 +80,7 @@ class courier {
   connection_id remote_ = 0;
   connection_id pending_ = 0;  ///< A channel on which nobody has answered the greeting yet.
   connection_id gone_ = 0;
+  connection_id greeted_on_ = 0;
   connection_id lingering_ = 0;  ///< Carries a rejection, and is closed later.
   /// Until this host has closed so many rounds, the other may have restarted and lost its votes.
   std::uint64_t votes_unproven_until_ = 0;

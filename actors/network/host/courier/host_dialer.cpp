@@ -20,6 +20,12 @@ void host_dialer::postpone() {
   peer_.io->wake_after(retry_max, courier_environment::timer::connect);
 }
 
+void host_dialer::try_again_now() {
+  if (std::exchange(has_hurried_, true)) return;
+  retry_after_ = {};
+  peer_.io->wake_after(retry_first / 10, courier_environment::timer::connect);
+}
+
 void host_dialer::note_failure(const connection_failure& what) {
   count(peer_.totals().failures[what.why]);
   const bool explained = std::ranges::count(told_failure_, true) > 0;
@@ -47,6 +53,7 @@ void host_dialer::await_connection() {
 }
 
 void host_dialer::connected() {
+  has_hurried_ = false;
   attempts_ = 0;
   told_failure_ = {};
   unreached_since_.reset();

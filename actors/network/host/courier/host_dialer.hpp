@@ -17,6 +17,8 @@ class host_dialer {
   void try_later();
   /// No attempt is made for the longest delay between two.
   void postpone();
+  /// Ends a postponement, once between two connections.
+  void try_again_now();
   [[nodiscard]] bool is_postponed() const { return peer_.io->now() < retry_after_; }
   [[nodiscard]] std::uint64_t attempts() const { return attempts_; }
   void connected();
@@ -30,6 +32,7 @@ class host_dialer {
  private:
   const courier_context& peer_;
   std::uint64_t attempts_ = 0;
+  bool has_hurried_ = false;
   messages::time_point retry_after_{};
   std::optional<messages::time_point> unreached_since_;
   std::array<bool, connection_failure::names.size()> told_failure_{};

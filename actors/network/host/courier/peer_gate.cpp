@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "actors/core/identity/agreement_message.hpp"
+#include "actors/core/identity/run_identity.hpp"
 #include "actors/network/host/bans/guest_log_driver.hpp"
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/wire/admission.hpp"
@@ -120,19 +122,53 @@ bool peer_gate::has_same_marks() const {
          line_->differing_sections().empty() && !line_->start_models_differ();
 }
 
+std::string peer_gate::present_run() const {
+  const auto& run = *peer_.run;
+  if (!run.agreement || !run.counters) return {};
+  const auto agreed = run.counters->run_id.load();
+  return run_label(agreed ? *agreed : run_id_of(run.agreement->settings, run.agreement->nonce),
+                   run.options.rounds.max);
+}
+
+std::string peer_gate::announced_runs() const {
+  const auto present = present_run();
+  if (present.empty() || !peer_.run->options.checkpoint.automatic) return {};
+  setting_map runs{{present_run_setting, present}};
+  const auto& finished = peer_.settings.finished_runs;
+  if (!finished.empty() && finished.back() != present) runs[finished_run_setting] = finished.back();
+  return to_lines(runs);
+}
+
+/// To continue a run that has a signed result would give it a second one.
+std::string peer_gate::refuse_finished_run(setting_map theirs) const {
+  const auto present = present_run();
+  const auto& other = theirs[present_run_setting];
+  if (present.empty() || other == present) return {};
+  if (std::ranges::count(peer_.settings.finished_runs, other) > 0)
+    return "is rejected: it continues a run that has finished; delete its checkpoint";
+  if (theirs[finished_run_setting] != present) return {};
+  return "has finished the run that this host continues; take its signed result with `starling "
+         "export --format result`, and delete the checkpoint here to join a new run";
+}
+
 bool peer_gate::accept_settings(const messages::posting* theirs) {
   const auto& own = *peer_.settings.binding;
   const auto keys =
       theirs != nullptr
           ? binding_differences(own, std::string(theirs->content.begin(), theirs->content.end()))
           : binding_sections(own, line_->differing_sections(), line_->start_models_differ());
+  auto announced = theirs != nullptr
+                       ? settings_in(std::string(theirs->content.begin(), theirs->content.end()))
+                       : setting_map();
+  if (const auto why = refuse_finished_run(announced); !why.empty()) {
+    if (std::exchange(mismatch_, why) != why) peer_.report(why, run_cause::host_rejected);
+    rejected_here_ = rejection{rejection::kind::other_settings};
+    return false;
+  }
   const bool is_news = std::exchange(mismatch_, keys) != keys;
   other_list_.clear();
-  if (theirs != nullptr && own.contains(host_list_setting)) {
-    auto list =
-        settings_in(std::string(theirs->content.begin(), theirs->content.end()))[host_list_setting];
-    if (list != own.at(host_list_setting)) other_list_ = std::move(list);
-  }
+  if (own.contains(host_list_setting) && announced[host_list_setting] != own.at(host_list_setting))
+    other_list_ = announced[host_list_setting];
   if (!other_list_.empty()) {
     const auto number = [](const std::string& label) {
       return std::to_string(number_in_label(label));

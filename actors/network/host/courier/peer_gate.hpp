@@ -44,8 +44,14 @@ class peer_gate {
   [[nodiscard]] bool has_other_settings() const { return !mismatch_.empty(); }
   /// The label of the list of hosts that the other host runs, if that is another.
   [[nodiscard]] const std::string& other_list() const { return other_list_; }
+  /// The lines that follow the announced settings.
+  [[nodiscard]] std::string announced_runs() const;
 
  private:
+  [[nodiscard]] std::string present_run() const;
+  /// Empty unless one of the two hosts has finished the run that the other continues.
+  [[nodiscard]] std::string refuse_finished_run(setting_map theirs) const;
+
   const courier_context& peer_;
   line_terms terms_;
   std::optional<sealed_line> line_;

@@ -100,6 +100,8 @@ struct host_settings {
   std::vector<std::string> shared_classes{};
   /// Whether the stop that was asked for is to be followed by a start; empty: never.
   std::function<bool()> expects_restart{};
+  /// The `run_label` of each run that this host has finished, the latest last.
+  std::vector<std::string> finished_runs{};
   /// Called every second. Returns newer lists once this host has stored them; else null.
   std::function<std::shared_ptr<const host_lists>()> read_lists{};
   /// Called before the run is interrupted for them, with the hosts that are gone or new.
