@@ -163,14 +163,14 @@ messages::result<host_lists, std::string> checked_host_lists(stored_host_lists s
   if (stored.all.empty()) return host_lists_failure("it has no list");
   host_lists lists{.organiser = messages::to_hex(stored.organiser.bytes()), .all = {}};
   for (auto& one : stored.all) {
-    const auto place = "list " + std::to_string(lists.all.size() + 1);
+    auto place = "list " + std::to_string(lists.all.size() + 1);
     if (one.number != lists.all.size() + 1) {
       return host_lists_failure(place + " has the number " + std::to_string(one.number));
     }
     host_list list{.number = one.number, .hosts = {}, .forced = one.forced};
     for (auto& entry : one.hosts) list.hosts.push_back(std::move(entry.host));
     if (const auto why = why_invalid_host_list(list); !why.empty()) {
-      return host_lists_failure(place + ": " + why);
+      return host_lists_failure(place.append(": ").append(why));
     }
     lists.all.push_back(std::move(list));
   }

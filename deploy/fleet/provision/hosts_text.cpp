@@ -266,7 +266,7 @@ changed_text without_host(const std::string& text, const std::string& name, std:
   }
   annotated_text shortened(text);
   shortened.remove_element(*list, index);
-  const auto rest = checked(std::move(shortened), name, *list, [&](const node& all, const node&) {
+  auto rest = checked(std::move(shortened), name, *list, [&](const node& all, const node&) {
     return equals_without(all, *document, list->children[index]);
   });
   if (!rest) return rest;
