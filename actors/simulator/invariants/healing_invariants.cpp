@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 
 #include "aggregation/catalogue/rules.hpp"
 
@@ -146,6 +147,35 @@ tally tally_of(const run_history& history) {
   return all;
 }
 
+/// A voter that restarts has forgotten its votes. With more than f that are lost or have restarted
+/// in one round, the others cannot tell whether it was decided, and must not decide it again.
+bool exceeds_faulty_voters(const run_history& history,
+                           const std::map<std::string, messages::duration>& back_at) {
+  const auto& o = history.options;
+  if (o.coordination.mode != coordination_mode::vote) return false;
+  std::uint64_t decided = 0;
+  std::size_t first_event = 0;  // of the round after it
+  for (const auto& closed : history.rounds) {
+    if (closed.report.round <= decided) continue;
+    decided = closed.report.round;
+    first_event = closed.events_before;
+  }
+  if (decided >= o.rounds.max) return false;
+  std::set<node_id> faulty;
+  for (const auto& event : std::span(history.events).subspan(first_event)) {
+    if (const auto* restart = std::get_if<run_history::restarted>(&event.what))
+      faulty.insert(restart->member);
+  }
+  std::size_t voters = 0;
+  for (node_id node{0}; node.value < o.nodes; ++node.value) {
+    const auto& host = o.hosts.list[host_of(history, node)];
+    if (host.is_seat()) continue;
+    ++voters;
+    if (!back_at.contains(host.name)) faulty.insert(node);
+  }
+  return faulty.size() > o.coordination.byzantine.value_or((voters - 1) / 3);
+}
+
 }  // namespace
 
 void check_progress(const run_history& history,
@@ -160,10 +190,14 @@ void check_progress(const run_history& history,
   for (const auto& closed : history.rounds) {
     if (closed.report.round >= last_round) ended_at = std::min(ended_at, closed.at);
   }
+  const bool may_lose_quorum = exceeds_faulty_voters(history, back_at);
   for (const auto& [host, at] : back_at) {
     if (at.count() > 0 && at + time_to_connect > ended_at) continue;
     const auto& name = host;
-    checks.check(invariant::progress, has_finished(history, name),
+    const auto* result = last_result(history, name);
+    const bool has_given_up =
+        may_lose_quorum && result != nullptr && result->stopped_by == stop_reason::quorum_lost;
+    checks.check(invariant::progress, has_finished(history, name) || has_given_up,
                  [&] { return why_unfinished(history, name); });
   }
 }
