@@ -86,8 +86,9 @@ group federation 7 \
 group ssh 2 \
   '^deploy/(fleet|cli/fleet)/|/fleet_test' \
   'openssh-client openssh-server iproute2'
-group network 10 \
-  '^(transports|actors/network/host)/|/(nat|network|listening)_test|/emulated_network|/integration/healing/' \
+network_paths='^(transports|actors/network/host)/|/(nat|network|listening)_test|/emulated_network'
+group network 14 \
+  "$network_paths|/integration/healing/" \
   'iproute2 iptables nftables miniupnpd'
 firmware_paths='firmware|c_agent|anywhere|/gateway/'
 group firmware 11 \

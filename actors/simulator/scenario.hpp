@@ -40,6 +40,13 @@ struct host_fault {
 
   /// The new list reaches the hosts one after the other, in the course of `length`.
   [[nodiscard]] bool changes_list() const { return what >= kind::replace; }
+  /// When host `receiver` of the earlier list, which has `hosts`, gets the new one.
+  [[nodiscard]] std::chrono::milliseconds list_arrives_at(std::size_t receiver,
+                                                          std::size_t hosts) const {
+    const auto changed = what == kind::replace ? host : what == kind::add ? hosts : hosts - 1;
+    return at + length * static_cast<std::int64_t>((receiver + changed) % hosts) /
+                    static_cast<std::int64_t>(hosts);
+  }
   [[nodiscard]] bool is_polite() const {
     return what == kind::leave || what == kind::stop || what == kind::replace;
   }

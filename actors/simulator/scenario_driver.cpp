@@ -158,8 +158,7 @@ void begin_list_change(simulated_hosts& hosts, simulated_organiser& organiser,
   const auto lists = organiser.lists();
   for (std::size_t i = 0; i < before; ++i) {
     if (i == changed && fault.what == host_fault::kind::replace) continue;
-    const auto share = static_cast<std::int64_t>((i + changed) % before);
-    schedule.emplace(fault.at + fault.length * share / static_cast<std::int64_t>(before),
+    schedule.emplace(fault.list_arrives_at(i, before),
                      [&hosts, lists, i] { hosts.machine(i).lists = lists; });
   }
   if (fault.what == host_fault::kind::remove) return;

@@ -57,6 +57,8 @@ std::map<std::string, messages::duration> hosts_that_return(const scenario& draw
     messages::duration back{};
     bool is_lost = o.hosts.list[i].is_seat();
     for (const auto& fault : drawn.host_faults) {
+      if (fault.changes_list())
+        back = std::max<messages::duration>(back, fault.list_arrives_at(i, o.hosts.list.size()));
       const bool is_removed = fault.what == host_fault::kind::remove;
       if (is_removed ? i + 1 != o.hosts.list.size()
                      : fault.host != i || fault.what == host_fault::kind::add)

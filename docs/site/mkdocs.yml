@@ -231,7 +231,7 @@ nav:
           - docs/benchmarks/networks.md
           - docs/benchmarks/large-models.md
           - docs/benchmarks/split.md
-          - docs/benchmarks/projection.md
+          - docs/benchmarks/many-hosts.md
           - docs/benchmarks/build.md
           - docs/benchmarks/federated.md
           - docs/benchmarks/programs.md

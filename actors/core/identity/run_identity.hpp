@@ -19,4 +19,9 @@ std::string run_id_of(const std::string& settings, const std::string& nonce);
 /// "median, byzantine 1" for the rule of `round`.
 std::string rule_text(const plan& run, messages::round_number round);
 
+/// Names a run up to its end, so a run that is extended has another label.
+[[nodiscard]] inline std::string run_label(const std::string& run_id, std::uint64_t rounds_max) {
+  return run_id + ' ' + std::to_string(rounds_max);
+}
+
 }  // namespace starling::actors

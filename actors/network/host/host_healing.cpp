@@ -74,10 +74,11 @@ attendance::notices host_healing::wake() {
   const auto& known = stored_ ? *stored_ : *plan_->lists;
   if (!lists || lists->all.size() <= known.all.size() || !extends(*lists, known)) return {};
   stored_ = lists;
-  const bool is_short_of_hosts = others_->held() && !lists->latest().forced;
+  const bool was_held = others_->held();
   auto news = others_->store_list(
       label_of(lists->latest()),
       majorities_of(plan_->options, *lists, plan_->lists->latest().number), now);
+  const bool is_short_of_hosts = was_held && !others_->may_change_list();
   news.insert(news.begin(), {plan_->options.hosts.list[here_].name,
                              "has stored list " + std::to_string(lists->latest().number) +
                                  " of the hosts, which takes effect once a majority has" +

@@ -8,7 +8,7 @@
 #include "actors/core/checkpoint/resume.hpp"
 #include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
-#include "actors/network/host/wire/admission.hpp"
+#include "actors/core/identity/run_identity.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"

@@ -164,6 +164,11 @@ TEST_CASE(
     CHECK(run_split(o).loss < 1.05 * clean);
   }
   o.aggregation.rule = rule::mean{};
-  o.adversaries.nodes = {{3}};
-  CHECK(run_split(o).loss > 1.05 * clean);
+  // Under attack the loss swings, so the last one of a single run depends on the rounding.
+  double sum = 0;
+  for (std::uint32_t node = 3; node < 6; ++node) {
+    o.adversaries.nodes = {{node}};
+    sum += run_split(o).loss;
+  }
+  CHECK(sum / 3 > 1.05 * clean);
 }

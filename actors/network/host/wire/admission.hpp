@@ -21,11 +21,6 @@ inline constexpr const char* healing_setting = "healing 1";
 inline constexpr const char* present_run_setting = "present run";
 inline constexpr const char* finished_run_setting = "finished run";
 
-/// A run that is extended has another label.
-[[nodiscard]] inline std::string run_label(const std::string& run_id, std::uint64_t rounds_max) {
-  return run_id + ' ' + std::to_string(rounds_max);
-}
-
 /// Adds whether a clipping radius of 10 is fixed or derived, which no key shows.
 void add_radius_setting(const aggregation_options& how, setting_map& own);
 /// What a host says of its settings. With a fixed radius of 10 it omits `protocol_v4_setting`, so
