@@ -140,6 +140,18 @@ class round_checker {
     return false;
   }
 
+  /// The neighbours of a missing node may be each other's substitutes. One that asks again sends
+  /// its own update along, so the other need not ask.
+  [[nodiscard]] bool is_mutual_substitute(const member_report& report, node_id peer,
+                                          const std::vector<node_id>& expected) const {
+    if (!asked_.contains({peer, report.round, report.member})) return false;
+    return std::ranges::any_of(expected, [&](node_id neighbour) {
+      const auto is_it = [&](const auto& counted) { return counted.peer == neighbour; };
+      return std::ranges::none_of(report.counted, is_it) &&
+             std::ranges::count(expected_senders(neighbour, report.round), peer) > 0;
+    });
+  }
+
   void check_senders(const member_report& report, const std::vector<node_id>& expected,
                      member_state& state) {
     std::set<node_id> seen;
@@ -153,7 +165,9 @@ class round_checker {
       checks_->check(invariant::one_update_per_sender, seen.insert(peer).second,
                      with(" that counted twice"));
       if (tree() || !asynchronous()) {
-        const bool is_substitute = !tree() && !all_hosts_present_ && has_asked(report, peer, state);
+        const bool is_substitute =
+            !tree() && !all_hosts_present_ &&
+            (has_asked(report, peer, state) || is_mutual_substitute(report, peer, expected));
         checks_->check(invariant::only_expected_senders,
                        is_substitute || std::ranges::count(expected, peer) > 0,
                        with(", which does not send to it in that round"));
