@@ -85,9 +85,13 @@ std::map<std::string, messages::duration> hosts_that_return(const scenario& draw
     remaining = survivors;
   }
   // Voters without a common update may never agree, and the run warns of that.
+  // It also warns of server optimizers that follow different updates.
   // Nor are links timely for them if a message takes longer than their wait.
-  const bool may_disagree = o.coordination.mode == coordination_mode::vote &&
-                            (o.rounds.quorum <= 0.5 || o.emulate.latency > o.coordination.wait);
+  const bool moments_differ =
+      o.rounds.quorum < 1 && !std::holds_alternative<server::plain>(o.server.step);
+  const bool may_disagree =
+      o.coordination.mode == coordination_mode::vote &&
+      (o.rounds.quorum <= 0.5 || moments_differ || o.emulate.latency > o.coordination.wait);
   const bool crashes = !o.faults.crashes.empty() || !drawn.message_crashes.empty();
   // A sample, or the buckets that a crash leaves, may be too few for the rule by chance.
   const bool may_lack_updates = o.rounds.sample < 1 || (o.secure_aggregation.enabled && crashes);

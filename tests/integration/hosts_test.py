@@ -498,7 +498,7 @@ class Hosts(unittest.TestCase):
             home = self.folder / "hosts" / name
             result = json.loads((home / "report" / "run.json").read_text("utf-8"))
             self.assertGreater(result["accuracy"], 0.8)
-            self.assertTrue((home / "checkpoint").exists())
+            self.assertIn(result["run_id"], (home / "checkpoint.finished").read_text("utf-8"))
 
     def test_the_gateway_of_the_guide_is_one(self):
         guide = (pathlib.Path(__file__).parents[2] / "docs/guides/deploy.md").read_text("utf-8")
@@ -511,7 +511,8 @@ class Hosts(unittest.TestCase):
             swarm = swarm.replace("…", peer, 1)
         (self.folder / "swarm.yaml").write_text(swarm, encoding="utf-8")
         done = subprocess.run([self.starling, "node", "swarm.yaml", "--as", "way", "--key", "c.key",
-                               "--set", "hosts.start_within=100ms"], cwd=self.folder, text=True,
+                               "--set", "hosts.start_within=100ms",
+                               "--set", "hosts.return_within=100ms"], cwd=self.folder, text=True,
                               capture_output=True, check=False, env=hosts.clean_environment())
         self.assertEqual(done.returncode, 1, done.stderr)
         self.assertIn("the others did not come: top, near, ant, leaf", done.stderr + done.stdout)

@@ -230,7 +230,7 @@ def shown_epsilons(log):
 
 def public_parts(sent):
     """What was sent, without tensors, times and signatures; how often depends on timing."""
-    letter, status, notices, posting, update, signature = 0, 1, 5, 6, 1, 3
+    letter, status, notices, posting, update, report, signature = 0, 1, 5, 6, 1, 2, 3
     parts = set()
     for kind, body in sent:
         if kind == letter and body[2][0] == update:
@@ -239,7 +239,11 @@ def public_parts(sent):
         elif kind == notices:
             parts |= {f"notice {host} {content}" for host, _, _, content, _ in body[1] if host == 0}
         elif kind == posting and body[3] == "starling/agreement/1":
-            what, number, size, text, record, *figures, _, _ = unpack(io.BytesIO(body[4]))
+            what, number, size, text, record, *figures = unpack(io.BytesIO(body[4]))
+            # The nonce, whether it is established, and the rounds that are known to be used so far.
+            del figures[3:6]
+            for site in record[-1] if what == report else ():
+                del site[2]  # likewise
             text = "" if what == signature else text
             # Without the nonce, the run id and the hash of the noisy model.
             parts.add(f"agreement {what} {number} {size} {text} {record[2:]} {figures}")

@@ -16,7 +16,9 @@ SEEDS = 300
 FAULTS = {"absence", "byzantine", "crash_in_round", "crash_on_message", "delay", "duplication",
           "host_kill", "host_leave", "host_partition", "host_restart", "host_resume",
           "host_suspend", "loss", "partition", "reordering", "replay", "resume", "slow_node",
-          "ban", "clock_jump", "full_disk", "slow_links"}
+          "ban", "clock_jump", "full_disk", "slow_links", "host_stop", "host_move", "host_replace",
+          "host_remove"}
+RARE_FAULTS = {"host_add"}
 
 
 def catches_interrupts(pid):
@@ -37,7 +39,7 @@ class Simulate(unittest.TestCase):
     def test_hundreds_of_seeds_test_every_invariant_and_violate_none(self):
         summary = json.loads(self.call("--seeds", str(SEEDS), "--timeout", "10min", "--json"))
         self.assertEqual((summary["seeds"], summary["failures"]), (SEEDS, []))
-        self.assertEqual(set(summary["faults"]), FAULTS)
+        self.assertEqual(set(summary["faults"]) - RARE_FAULTS, FAULTS)
         self.assertLessEqual({"hosts", "vote", "secure", "shared_noise", "private_rows",
                               "private_members"}, set(summary["features"]))
         for name, counts in summary["invariants"].items():

@@ -8,6 +8,7 @@
 #include "actors/core/external/topics_driver.hpp"
 #include "actors/core/external/work_signal_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
+#include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/reports/program_run.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
 #include "actors/network/host/wire/announcement.hpp"
@@ -199,6 +200,11 @@ void host_session::hear(host_posted said) {
     if (activity == host_activity::run) return;
     return io_->to_courier(said.host, announcement_of(host_activity::run));
   }
+  if (what.topic == agreement_topic && plan_->lists && plan_->graph->aggregators() > 0 &&
+      said.host == plan_->home->root() && what.host == said.host) {
+    const auto message = decode_agreement(what.content, options_.hosts.size());
+    if (message && message->what == agreement_message::report) ended_root_ = said.host;
+  }
   // The connection vouches for a direct message, also for a guest's.
   if (what.topic == agreement_topic && what.host == said.host && what.hops == 0) {
     return io_->to_monitor(
@@ -352,7 +358,8 @@ void host_session::heal() {
   healing_.publish(muster_.has_met_neighbours());
   // After the last round the hosts agree on the result under the list that they have, if they can.
   if (!others_.held()) enough_at_ = io_->now();
-  const bool is_ending = last_closed_ == plan_->last_round() &&
+  const bool has_root_ended = ended_root_ && !others_.gone(*ended_root_);
+  const bool is_ending = (last_closed_ == plan_->last_round() || has_root_ended) &&
                          io_->now() < enough_at_ + plan_->options.hosts.finish_within;
   if (!is_ending && healing_.take_list_change()) return io_->interrupt();
   const bool waits = others_.held() || others_.waits_above();

@@ -93,6 +93,8 @@ class host_session {
   bool departed_ = false;
   bool is_stopping_ = false;  ///< It leaves, and expects to be back.
   bool was_waiting_ = false;
+  std::optional<std::size_t>
+      ended_root_;  ///< It has reported its result, perhaps before the last round.
   messages::time_point enough_at_{};  ///< When the hosts were last known to be enough.
   bool has_explained_ = false;
   bool has_told_of_older_ = false;

@@ -183,8 +183,11 @@ void check_progress(const run_history& history,
                     invariant_checks& checks) {
   constexpr auto time_to_connect = std::chrono::seconds(8);
   std::uint64_t last_round = history.options.rounds.max;
+  std::uint64_t last_closed = 0;  // a new root skips secure rounds, which may be the last
+  for (const auto& closed : history.rounds)
+    last_closed = std::max(last_closed, closed.report.round);
   for (const auto& result : history.results) {
-    if (result.succeeded()) last_round = std::min(last_round, result.rounds);
+    if (result.succeeded()) last_round = std::min({last_round, result.rounds, last_closed});
   }
   auto ended_at = messages::duration::max();
   for (const auto& closed : history.rounds) {
