@@ -63,7 +63,7 @@ attendance::notices host_healing::hear(const host_posted& said) {
   // A host reports once it has its aggregators again, and calls before that were lost.
   must_call_again_ = must_call_again_ || (plan_->home->root() == here_ &&
                                           plan_->home->has_movable_aggregators(what.host));
-  return others_->heard(what.host, *report, io_->now());
+  return others_->reported(what.host, *report, io_->now());
 }
 
 attendance::notices host_healing::wake() {

@@ -131,7 +131,7 @@ void host_session::begin_repair(std::size_t host) {
 void host_session::follow_root() {
   if (!failover_ || departed_) return;
   auto news = failover_->step(muster_.now() == muster::state::running);
-  if (news.new_term) note(others_.move_root(attendance_of(options_, *plan_), io_->now()));
+  if (news.new_term) note(others_.follow_root(attendance_of(options_, *plan_), io_->now()));
   if (news.new_term || news.agreed) {
     io_->to_monitor({plan_->home->root(), host_event::kind::root});
     io_->wake_members(false, news.new_term);

@@ -54,7 +54,8 @@ void notice_actor::end_if_overdue(messages::time_point deadline) {
   auto there = connected_;
   there.insert(run.home->here());
   if (!what_.done) return;
-  if (what_.board.has_quorum(there)) return std::exchange(what_.done, nullptr)(what_.board.all());
+  if (what_.board.has_quorum_with(there))
+    return std::exchange(what_.done, nullptr)(what_.board.all());
   if (hosts.needs_majority() && clock().now() < deadline + hosts.return_within) {
     if (!std::exchange(is_overdue_, true) && what_.on_news)
       what_.on_news(missing(), "needed to start; waiting for up to hosts.return_within",

@@ -125,7 +125,8 @@ attendance::notices attendance::heard(std::size_t host, const host_status& what,
   return out;
 }
 
-attendance::notices attendance::heard(std::size_t host, const host_report& what, time_point now) {
+attendance::notices attendance::reported(std::size_t host, const host_report& what,
+                                         time_point now) {
   notices out;
   auto& p = peers_[host];
   p.report = what;
@@ -157,7 +158,7 @@ bool attendance::may_change_list() const {
   });
 }
 
-attendance::notices attendance::move_root(const attendance_options& options, time_point now) {
+attendance::notices attendance::follow_root(const attendance_options& options, time_point now) {
   options_.movable = options.movable;
   options_.fallback = options.fallback;
   options_.nodes_min = options.nodes_min;

@@ -82,7 +82,7 @@ class attendance {
   void replace_guest(std::size_t host) { peers_[host].took_part = false; }
   notices heard(std::size_t host, const messages::host_status& what, messages::time_point now);
   /// With sparse links it may come from any host.
-  notices heard(std::size_t host, const host_report& what, messages::time_point now);
+  notices reported(std::size_t host, const host_report& what, messages::time_point now);
   /// A host that does not say whether it will return is about to say goodbye.
   void expect_back(std::size_t host) { peers_[host].report.stopping = true; }
   /// This host has stored a newer list. `majorities`: of all lists from the running one to that.
@@ -113,7 +113,7 @@ class attendance {
     return wake(now);
   }
   /// The same, with all that follows from it.
-  notices move_root(const attendance_options& options, messages::time_point now);
+  notices follow_root(const attendance_options& options, messages::time_point now);
   void give_up(std::string why) { given_up_ = std::move(why); }
   /// A round has closed here.
   void closed(messages::round_number round) { round_ = round; }

@@ -110,10 +110,10 @@ std::vector<std::size_t> notice_board::missing() const {
 bool notice_board::has_quorum() const {
   std::set<std::size_t> all;
   for (std::size_t i = 0; i < terms_.speaks.size(); ++i) all.insert(i);
-  return has_quorum(all);
+  return has_quorum_with(all);
 }
 
-bool notice_board::has_quorum(const std::set<std::size_t>& connected) const {
+bool notice_board::has_quorum_with(const std::set<std::size_t>& connected) const {
   if (missing().empty()) return true;
   if (terms_.nodes.empty() || known_.all.size() < std::max<std::size_t>(1, terms_.sites_min))
     return false;

@@ -63,7 +63,7 @@ class notice_board {
   /// Whether those who have spoken are enough to begin without the others.
   [[nodiscard]] bool has_quorum() const;
   /// The same, if of the hosts that have nothing to say only these are there.
-  [[nodiscard]] bool has_quorum(const std::set<std::size_t>& connected) const;
+  [[nodiscard]] bool has_quorum_with(const std::set<std::size_t>& connected) const;
 
  private:
   [[nodiscard]] bool refuses(const messages::notice& one, outcome& out) const;

@@ -55,7 +55,7 @@ TEST_CASE("a majority of the listed hosts is needed, whether the others have cra
     for (const std::size_t other : {3U, 2U}) {
       CHECK_FALSE(host.held());
       if (stops) {
-        host.heard(other, actors::host_report{.stopping = true}, {});
+        host.reported(other, actors::host_report{.stopping = true}, {});
         host.heard(other, {messages::host_phase::leaving, false, {1}}, {});
       }
       host.lost(other, {});
@@ -75,8 +75,8 @@ TEST_CASE("a new list takes effect once a majority has stored it") {
   const auto label = label_of(lists.latest());
   auto host = running_first_list("abcde");
   host.store_list(label, actors::majorities_of(swarm_of_letters("abcde"), lists, 1), {});
-  host.heard(1, actors::host_report{.stored_list = label}, {});
-  host.heard(2, actors::host_report{.stored_list = "2 another"}, {});
+  host.reported(1, actors::host_report{.stored_list = label}, {});
+  host.reported(2, actors::host_report{.stored_list = "2 another"}, {});
   CHECK_FALSE(host.may_change_list());
   CHECK_FALSE(host.held());
   host.runs_list(3, label);
@@ -93,7 +93,7 @@ TEST_CASE(
   auto without = running_first_list("abc");
   without.lost(2, {});
   CHECK_FALSE(without.held());
-  without.heard(1, actors::host_report{.stored_list = label}, {});
+  without.reported(1, actors::host_report{.stored_list = label}, {});
   CHECK(without.held());
 }
 
