@@ -116,11 +116,18 @@ tally tally_of(const run_history& history) {
   tally all;
   for (const auto& closed : history.rounds)
     all.last_round_after[closed.host] = closed.events_before;
+  std::size_t ended_after = history.events.size();
+  for (const auto& closed : history.rounds) {
+    if (closed.report.round == history.options.rounds.max)
+      ended_after = std::min(ended_after, closed.events_before);
+  }
   std::map<std::size_t, const topology*> graphs;
   for (const auto& event : history.events) {
     ++all.events_seen;
     if (const auto* start = std::get_if<run_history::started>(&event.what)) {
       graphs[event.host] = start->graph.get();
+      // A peer that returns after the last round may repeat it once the record has been chosen.
+      if (all.events_seen > ended_after) all.last_round_after[event.host] = 0;
       for (auto& site : all.used) {
         for (auto& round : site.second) round.second.erase(event.host);
       }
@@ -193,13 +200,16 @@ void check_progress(const run_history& history,
   for (const auto& closed : history.rounds) {
     if (closed.report.round >= last_round) ended_at = std::min(ended_at, closed.at);
   }
-  const bool may_lose_quorum = exceeds_faulty_voters(history, back_at);
+  const bool has_lost_quorum =
+      exceeds_faulty_voters(history, back_at) &&
+      std::ranges::count(history.results, stop_reason::quorum_lost, &run_result::stopped_by) > 0;
   for (const auto& [host, at] : back_at) {
     if (at.count() > 0 && at + time_to_connect > ended_at) continue;
     const auto& name = host;
     const auto* result = last_result(history, name);
-    const bool has_given_up =
-        may_lose_quorum && result != nullptr && result->stopped_by == stop_reason::quorum_lost;
+    const bool has_given_up = has_lost_quorum && result != nullptr &&
+                              (result->stopped_by == stop_reason::quorum_lost ||
+                               result->stopped_by == stop_reason::hosts_gone);
     checks.check(invariant::progress, has_finished(history, name) || has_given_up,
                  [&] { return why_unfinished(history, name); });
   }
