@@ -97,7 +97,9 @@ void run_agreement::hear_progress(const agreement_message& message, time_point n
   const auto chunks_max = 2 * (plan_->graph->nodes() + 1) * (model_bytes() / model_chunk_bytes + 1);
   if (running() || message.number > chunks_max) return;
   models_.await_relays(now);
-  if (due_) due_ = std::max(*due_, now + plan_->options.hosts.finish_within);
+  // Those who fetch wait for this host's signature, so its wait for reports must end before theirs.
+  if (due_ && phase_ != phase::reporting)
+    due_ = std::max(*due_, now + plan_->options.hosts.finish_within);
 }
 
 /// As `progress::judge_models` does in one process: the same models in the same order.
