@@ -67,7 +67,8 @@ void run_agreement::hear(const host_event& event, time_point now) {
     hear_progress(*message, now);
   } else if ((message->what == agreement_message::request ||
               message->what == agreement_message::chunk) &&
-             models_.receive(event.host, *message, now) && due_) {
+             models_.receive(event.host, *message, now) && due_ &&
+             !(phase_ == phase::reporting && !one_model_)) {
     due_ = std::max(*due_, now + plan_->options.hosts.finish_within);
   }
 }

@@ -141,6 +141,9 @@ bool courier::may_dial_back() {
       (!peer_.listed().gateway.empty() && !hosts.through_root) || hosts.peers_max > 0 ||
       (gone_ != 0 && !has_dialled_back_))
     return false;
+  // A rendezvous finds a host that has moved.
+  const auto at = parse_address(peer_.listed().address);
+  if (at && at->channel && at->channel->kind == transports::channel_kind::nat) return false;
   // The other host needs up to `retry_max` to find this one at its listed address.
   if (dials_back_at_ == messages::time_point{})
     dials_back_at_ = now + (hosts.needs_majority() ? messages::duration{} : 2 * retry_max);
