@@ -18,6 +18,7 @@ namespace starling {
 class metrics_collector;
 struct run_event;
 struct run_result;
+struct swarm_options;
 class topics;
 
 /// What a run has to say beside its result.

@@ -162,11 +162,18 @@ bool node::is_being_caught_up_with(std::span<const node_id> missing) {
 }
 
 /// With sparse links only its neighbours hear that a node is working, and others wait for those.
+/// The rounds fall along such a line, so it has an end. A node that is away waits for the others.
 bool node::waits_for_distant_work(std::span<const node_id> missing, time_point now) const {
-  return heals() && plan_->home->is_sparse() && plan_->work &&
-         now - round_.opened() < plan_->options.rounds.work_max &&
-         std::ranges::all_of(missing,
-                             [this](node_id peer) { return alive_.furthest_of(peer) < number_; });
+  if (!heals() || !plan_->home->is_sparse() || !plan_->work) return false;
+  if (now - round_.opened() >= plan_->options.rounds.work_max) return false;
+  bool is_any_behind = false;
+  for (const auto peer : missing) {
+    const auto furthest = alive_.furthest_of(peer);
+    if (!furthest || plan_->roster().away(peer, *furthest)) continue;
+    if (*furthest >= number_) return false;
+    is_any_behind = true;
+  }
+  return is_any_behind;
 }
 
 }  // namespace starling::actors

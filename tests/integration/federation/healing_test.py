@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """A federation's run goes on while a site is away. Usage: healing_test.py STARLING"""
+import collections
 import json
 import re
 import signal
@@ -23,10 +24,19 @@ class Healing(consortium.Consortium):
                            f"--set=strategy.local_steps={STEPS}",
                            "--set=strategy.learning_rate=0.00001")
 
+    def logged(self, site, run, pattern):
+        logs = "".join(log.read_text() for log in self.folder.glob(f"{site}/runs/{run}*/log"))
+        return [int(number) for number in re.findall(pattern, logs)]
+
     def closed(self, site, run):
         """The rounds that the site's host has evaluated. The hub hears of them later."""
-        logs = "".join(log.read_text() for log in self.folder.glob(f"{site}/runs/{run}*/log"))
-        return {int(number) for number in re.findall(r'"round (\d+)/\d+ +loss \d', logs)}
+        return set(self.logged(site, run, r'"round (\d+)/\d+ +loss \d'))
+
+    def repeated(self, run):
+        """Hosts go on from their checkpoints. One that has saved more takes no part in these."""
+        return {number for site in SITES for number, times
+                in collections.Counter(self.logged(site, run, r'"round (\d+)/')).items()
+                if times > 1}
 
     def wait_for_round(self, site, run, number):
         until(lambda: max(self.closed(site, run), default=0) >= number)
@@ -46,10 +56,13 @@ class Healing(consortium.Consortium):
         records = [json.loads(file.read_text())["result_record"]["sites"]
                    for file in self.folder.glob(f"*/runs/{run}*/report/run.json")]
         self.assertEqual(records, records[:1] * len(SITES))
+        repeated = self.repeated(run)
         for site in records[0]:
-            self.assertAlmostEqual(site["rounds"], len(self.closed(site["host"], run)),
-                                   delta=COUNT_DIFFERENCE_MAX, msg=site["host"])
-            self.assertEqual(site["rounds"] < ROUNDS - COUNT_DIFFERENCE_MAX, site["host"] == away)
+            closed = self.closed(site["host"], run)
+            self.assertEqual(len(closed) < ROUNDS - COUNT_DIFFERENCE_MAX, site["host"] == away)
+            self.assertLessEqual(site["rounds"], len(closed) + COUNT_DIFFERENCE_MAX, site["host"])
+            self.assertGreaterEqual(site["rounds"], len(closed - repeated) - COUNT_DIFFERENCE_MAX,
+                                    site["host"])
 
         shorter = self.verified(self.train(topology, ROUNDS * 3 // 4))
         self.assertLess(found["figures"]["loss"], shorter["figures"]["loss"])
