@@ -75,6 +75,10 @@ std::map<std::string, messages::duration> hosts_that_return(const scenario& draw
   const bool has_root =
       survivors.front() ||
       (std::ranges::any_of(o.hosts.backup_roots, is_backup) && remembers_terms(drawn));
+  // A voter that has restarted cannot learn the term without one that is lost. The run says so.
+  const bool lacks_voters =
+      !o.hosts.backup_roots.empty() && !remembers_terms(drawn) &&
+      std::ranges::count(drawn.host_faults, host_fault::kind::kill, &host_fault::what) > 0;
   const bool has_trusted = !o.aggregation.trusted;
   // A new list needs a majority of the old one, without the machine that is replaced.
   auto remaining = survivors;
@@ -86,16 +90,19 @@ std::map<std::string, messages::duration> hosts_that_return(const scenario& draw
   }
   // Voters without a common update may never agree, and the run warns of that.
   // It also warns of server optimizers that follow different updates.
-  // Nor are links timely for them if a message takes longer than their wait.
+  // Nor are links timely for them if a message takes longer than a wait that is fixed.
   const bool moments_differ =
       o.rounds.quorum < 1 && !std::holds_alternative<server::plain>(o.server.step);
-  const bool may_disagree =
-      o.coordination.mode == coordination_mode::vote &&
-      (o.rounds.quorum <= 0.5 || moments_differ || o.emulate.latency > o.coordination.wait);
+  const bool waits_too_little =
+      o.emulate.latency > o.coordination.wait &&
+      (!o.rounds.wait_for_emulation.value_or(false) || !o.rounds.has_default_deadline() ||
+       o.coordination.wait != coordination_options{}.wait);
+  const bool may_disagree = o.coordination.mode == coordination_mode::vote &&
+                            (o.rounds.quorum <= 0.5 || moments_differ || waits_too_little);
   const bool crashes = !o.faults.crashes.empty() || !drawn.message_crashes.empty();
   // A sample, or the buckets that a crash leaves, may be too few for the rule by chance.
   const bool may_lack_updates = o.rounds.sample < 1 || (o.secure_aggregation.enabled && crashes);
-  if ((is_tree && !has_root) || !has_trusted || may_disagree || may_lack_updates ||
+  if ((is_tree && !has_root) || lacks_voters || !has_trusted || may_disagree || may_lack_updates ||
       !can_go_on(drawn, survivors))
     return {};
   return back_at;

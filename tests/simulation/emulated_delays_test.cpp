@@ -130,7 +130,8 @@ TEST_CASE("emulated delays: a vote that they outlast names a wait that would do"
   constexpr auto vote =
       "swarm.edition=2; swarm.nodes=4; topology.kind=mesh; coordination.mode=vote; "
       "links.emulate.latency=60s";
-  const auto run = run_small({vote});
+  CHECK(run_small({vote}).succeeded());
+  const auto run = run_small({vote, "coordination.wait=1s"});
   CHECK(run.stopped_by == stop_reason::quorum_lost);
   CHECK(run.detail.ends_with("set coordination.wait: 60s"));
   CHECK(run_small({vote, "coordination.wait=60s"}).succeeded());

@@ -20,11 +20,25 @@ bool is_usable(const messages::tensor& decided, const messages::tensor& own, boo
   return decided.all_finite() && (!size_is_fixed || own.empty() || decided.size() == own.size());
 }
 
+/// Keeps `all` in descending order.
+void note_distance(double away, messages::node_id sender,
+                   std::vector<std::pair<double, messages::node_id>>& all) {
+  const std::pair entry{away, sender};
+  if (std::isfinite(away)) all.insert(std::ranges::lower_bound(all, entry, std::greater()), entry);
+}
+
+/// Like the default deadline, the default timeout of a step allows for emulated latency.
+messages::duration vote_wait(const plan& run) {
+  const auto& o = run.options;
+  if (!run.emulated_work || o.coordination.wait != coordination_options{}.wait)
+    return o.coordination.wait;
+  return std::max(o.coordination.wait, o.emulate.latency + o.emulate.jitter);
+}
+
 }  // namespace
 
 void node::convene() {
-  const ballot::options how{plan_->roster().voters(), plan_->voting_liars(),
-                            plan_->options.coordination.wait};
+  const ballot::options how{plan_->roster().voters(), plan_->voting_liars(), vote_wait(*plan_)};
   voting_ = std::make_unique<voting>(voting{council(how, id_, incarnation_ > 0)});
 }
 
@@ -43,6 +57,8 @@ void node::put_to_vote(jury::verdict decided, std::span<const messages::contribu
     own.model = mine_.parameters;
   own.reach = reach_of(heard, own.model);
   late_distances_ = {};
+  for (const auto& one : heard.size() < plan_->roster().voters() ? heard : decltype(heard)())
+    note_distance(distance(one.parameters, own.model), one.sender, late_distances_.edit());
   STARLING_ASSERT(state_ == state::collecting, "a node votes on a round that is not open");
   state_ = state::deciding;
   await_quorum(now);
@@ -53,16 +69,14 @@ void node::put_to_vote(jury::verdict decided, std::span<const messages::contribu
 }
 
 /// Voters that have combined different updates may be outside each other's radius for ever. Of the
-/// f + 1 farthest late updates one is honest, so their distance is a valid radius too.
+/// f + 1 farthest updates, late or not, one is honest, so their distance is a valid radius too.
 void node::widen_radius(const messages::letter& what, time_point now, council_effects& said) {
   if (state_ != state::deciding) return;
   auto& late = late_distances_.edit();
   const auto* update = std::get_if<messages::model_update>(&what.what);
   if (update != nullptr && update->round == number_ && what.from.value < plan_->roster().voters() &&
       std::ranges::none_of(late, [&](const auto& one) { return one.second == what.from; })) {
-    const std::pair entry{distance(update->parameters, voting_->body.own().model), what.from};
-    if (std::isfinite(entry.first))
-      late.insert(std::ranges::lower_bound(late, entry, std::greater()), entry);
+    note_distance(distance(update->parameters, voting_->body.own().model), what.from, late);
   }
   const auto liars = plan_->voting_liars();
   if (late.size() > liars) voting_->body.widen(late[liars].first, now, said);
@@ -117,11 +131,11 @@ void node::await_quorum(time_point now) {
   const auto deadlines = static_cast<int>(plan_->deadlines_missed_max());
   constexpr int waits_in_two_terms = 3 + 6;
   auto limit = std::max<messages::duration>(rounds.deadline * deadlines,
-                                            plan_->options.coordination.wait * waits_in_two_terms);
+                                            vote_wait(*plan_) * waits_in_two_terms);
   // Each voter that is gone may be the leader of one more term.
   int term = 2;
   for (node_id voter{0}; plan_->presence && voter.value < plan_->roster().voters(); ++voter.value) {
-    if (plan_->gone(voter)) limit += plan_->options.coordination.wait * 3 * ++term;
+    if (plan_->gone(voter)) limit += vote_wait(*plan_) * 3 * ++term;
   }
   timers_.set(timer::give_up, now + limit);
 }

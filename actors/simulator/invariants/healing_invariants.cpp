@@ -160,10 +160,16 @@ bool exceeds_faulty_voters(const run_history& history,
                            const std::map<std::string, messages::duration>& back_at) {
   const auto& o = history.options;
   if (o.coordination.mode != coordination_mode::vote) return false;
+  const auto gives_up = [](const auto& event) {
+    const auto* report = std::get_if<member_report>(&event.what);
+    return report != nullptr && report->what == member_report::kind::quorum_lost;
+  };
+  const auto given_up_at = static_cast<std::size_t>(std::ranges::find_if(history.events, gives_up) -
+                                                    history.events.begin());
   std::uint64_t decided = 0;
   std::size_t first_event = 0;  // of the round after it
   for (const auto& closed : history.rounds) {
-    if (closed.report.round <= decided) continue;
+    if (closed.report.round <= decided || closed.events_before > given_up_at) continue;
     decided = closed.report.round;
     first_event = closed.events_before;
   }

@@ -66,7 +66,8 @@ void add_coordination(std::vector<key>& all) {
   all.push_back(make_key({"coordination.wait", set_by::anybody, hold::on_resume, scope::training},
                          duration(std::chrono::milliseconds(1)),
                          "Voting: the timeout of each step in the first attempt. The n-th attempt "
-                         "waits n times as long.",
+                         "waits n times as long. With `rounds.wait_for_emulation`, the default is "
+                         "at least the emulated latency.",
                          [](auto& o) { return &o.coordination.wait; }));
 }
 
