@@ -64,6 +64,8 @@ if(TARGET joined_examples)
 endif()
 add_executable(planes codec/planes.cpp)  # tests/integration/own_codec_test.py runs it
 target_link_libraries(planes PRIVATE starling_build Starling::starling)
+add_executable(cluster_host cluster_host.cpp)  # tests/integration/clusters runs it
+target_link_libraries(cluster_host PRIVATE starling_build Starling::starling)
 add_subdirectory(embedding)  # tests/integration/embedding_test.py runs its application
 target_link_libraries(application PRIVATE starling_build)
 target_link_libraries(matrices PRIVATE starling_build)

@@ -86,6 +86,10 @@ group federation 7 \
 group ssh 2 \
   '^deploy/(fleet|cli/fleet)/|/fleet_test' \
   'openssh-client openssh-server iproute2'
+group clusters 30 \
+  '^deploy/(fleet|cli/fleet|containers|monitoring)/|^actors/metrics/|/integration/clusters/' \
+  "slurmctld slurmd slurm-client munge catatonit iproute2 iptables procps python3-torch \
+    mmdebstrap buildah runc containerd containernetworking-plugins ${packages_package[*]}"
 network_paths='^(transports|actors/network/host)/|/(nat|network|listening)_test|/emulated_network'
 group network 14 \
   "$network_paths|/integration/healing/" \

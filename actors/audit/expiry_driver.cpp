@@ -8,12 +8,12 @@
 #include <utility>
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include "actors/audit/log/log_reader.hpp"
 #include "actors/audit/log/tree_heads.hpp"
 #include "actors/audit/retention/expiry_record.hpp"
+#include "actors/system/file_lock_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "messages/text/base64.hpp"
 
@@ -55,10 +55,10 @@ class directory_expiry {
       return std::move(out_);
     }
     // Holding the lock keeps a run from continuing the log meanwhile.
-    const descriptor lock(::open(log.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
-    if (!lock.open()) {
+    const auto lock = file_lock::take(log, {});
+    if (!lock && lock.error().what == lock_error::kind::no_file) {
       fail(why(audit_log_file, "cannot be read"));
-    } else if (::flock(lock.number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+    } else if (!lock && lock.error().what == lock_error::kind::held) {
       out_.what = expiry_state::running;
     } else if (read_log() && is_due() && choose_files() && !options_.dry_run) {
       delete_files();

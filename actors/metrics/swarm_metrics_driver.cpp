@@ -48,7 +48,10 @@ struct swarm_metrics::instruments {
   Counter& aggregation = phase("aggregation");
   Counter& waiting = phase("waiting");
   double seconds = 0;
-  bool has_run_id = false;
+  Gauge* unfinished = nullptr;  ///< Once the run id is known.
+  Counter& used = counter("starling_proposals_used_total", "Updates that the rule has used.");
+  Counter& rejected =
+      counter("starling_proposals_rejected_total", "Updates that were not used; each counts once.");
   Counter& accepted =
       counter("starling_proposals_accepted_total", "Updates included in a round's aggregation.");
   std::array<Counter*, messages::refusal_kinds> refused = by_reason();
@@ -162,6 +165,8 @@ void swarm_metrics::closed(const round_report& report, std::uint64_t restarts) {
   auto& to = *instruments_;
   to.duration.Observe(report.seconds);
   to.accepted.Increment(static_cast<double>(report.accepted));
+  to.used.Increment(static_cast<double>(report.used.value_or(report.accepted)));
+  to.rejected.Increment(static_cast<double>(report.rejected()));
   for (std::size_t i = 0; i < report.refused.size(); ++i) {
     if (is_unused(static_cast<messages::refusal>(i))) continue;
     to.refused[i]->Increment(static_cast<double>(report.refused[i]));
@@ -198,9 +203,13 @@ void swarm_metrics::closed(const round_report& report, std::uint64_t restarts) {
   to.seconds += report.seconds;
   to.waiting.Increment(std::max(
       0.0, to.seconds - to.training.Value() - to.aggregation.Value() - to.waiting.Value()));
-  if (!report.run_id.empty() && !std::exchange(to.has_run_id, true))
+  if (!report.run_id.empty() && to.unfinished == nullptr) {
     to.gauge("starling_run_info", "Always 1; the run id is in the label.", {{"run", report.run_id}})
         .Set(1);
+    to.unfinished = &to.gauge("starling_run_unfinished", "1 until the run has finished or failed.",
+                              {{"run", report.run_id}});
+    to.unfinished->Set(1);
+  }
   to.round.Set(static_cast<double>(report.round));
   to.rounds.Increment();
 }
@@ -239,6 +248,8 @@ std::shared_ptr<prometheus::Collectable> swarm_metrics::collectable() const {
 }
 
 void swarm_metrics::ended(const run_result& result) {
+  if (instruments_->unfinished != nullptr && result.stopped_by != stop_reason::interrupted)
+    instruments_->unfinished->Set(0);
   instruments_->status.Set(result.succeeded()                              ? 1
                            : result.stopped_by == stop_reason::interrupted ? 3
                                                                            : 2);

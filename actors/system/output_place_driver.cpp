@@ -8,9 +8,9 @@
 #include <system_error>
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <unistd.h>
 
+#include "actors/system/file_lock_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 
 namespace starling::actors {
@@ -38,14 +38,18 @@ std::string in_words(const fs::path& path, int error) {
   return path.string() + ": " + std::generic_category().message(error);
 }
 
+bool has_just_changed(const fs::path& part) {
+  std::error_code error;
+  const auto changed = fs::last_write_time(part, error);
+  return !error && fs::file_time_type::clock::now() - changed < std::chrono::minutes(1);
+}
+
 /// Whether another process with this number is there that may write to a file so young. Numbers are
 /// given again, and each container counts for itself.
 bool may_be_at_work(int process, const fs::path& part) {
   if (process <= 0 || process == getpid()) return false;
   if (kill(process, 0) != 0 && errno == ESRCH) return false;
-  std::error_code error;
-  const auto changed = fs::last_write_time(part, error);
-  return !error && fs::file_time_type::clock::now() - changed < std::chrono::minutes(1);
+  return has_just_changed(part);
 }
 
 }  // namespace
@@ -106,10 +110,10 @@ void remove_abandoned_parts(const fs::path& output) {
     if (!name.starts_with(beginning)) continue;
     const int process = number(std::string_view(name).substr(beginning.size()));
     if (process < 0 || may_be_at_work(process, all->path())) continue;
-    const descriptor part(
-        open(all->path().c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
-    // Whoever writes it holds it.
-    if (part.open() && flock(part.number(), LOCK_EX | LOCK_NB) == 0) unlink(all->path().c_str());
+    // Whoever writes it holds it. Without locks, only its age speaks for another machine's process.
+    const auto lock = file_lock::take(all->path(), {});
+    const bool is_unlockable = !lock && lock.error().what == lock_error::kind::unsupported;
+    if (lock || (is_unlockable && !has_just_changed(all->path()))) unlink(all->path().c_str());
   }
 }
 

@@ -62,7 +62,8 @@ void add_tls_flags(CLI::App& command, host_flags& host) {
 
 }  // namespace
 
-void add_node(CLI::App& program, int& status) {
+CLI::App& add_node_command(CLI::App& program, int& status,
+                           std::function<int(const run_arguments&)> run_host) {
   auto* command =
       program.add_subcommand("node", "Run one host of a multi-process or multi-machine swarm");
   auto a = std::make_shared<run_arguments>();
@@ -118,11 +119,16 @@ void add_node(CLI::App& program, int& status) {
       1'000'000'000);
   const auto* check = command->add_flag("--check")->description(
       "Only test the connections to the other hosts, which must be running or checking too");
-  command->callback([a, check, &status] {
+  command->callback([a, check, &status, run_host = std::move(run_host)] {
     if (a->host->key.empty()) a->host->key = a->host->name + ".key";
     if (a->file != standard_input) a->host->bans = actors::default_ban_file(a->file);
-    status = *check ? check_connections(*a) : run(*a);
+    status = *check ? check_connections(*a) : run_host(*a);
   });
+  return *command;
+}
+
+void add_node(CLI::App& program, int& status) {
+  add_node_command(program, status, [](const run_arguments& a) { return run(a); });
 }
 
 }  // namespace starling::deploy

@@ -149,6 +149,30 @@ void add_supervision_flags(CLI::App& command, run_arguments& a) {
       ->type_name("WORD");
 }
 
+/// Returns the exit status if there is nothing to run. Drops a checkpoint of outdated inputs.
+std::optional<int> skip_if_finished(run_arguments& a, swarm_options as_run) {
+  if (as_run.program.enabled() && as_run.program.hash.empty()) {
+    return refuse_flag("--skip-finished", "it recognises a federated program by program.hash");
+  }
+  if (a.start_from)
+    optimizers::modules().adopt_start_folder(*a.start_from, as_run.model, as_run.data);
+  auto wishes = wishes_of(a);
+  if (a.signing_key) wishes.signing_key = *a.signing_key;
+  const auto earlier = find_earlier_result(as_run, files_of_process(wishes));
+  if (earlier.what == earlier_result::kind::none) return std::nullopt;
+  if (earlier.what == earlier_result::kind::finished) {
+    log_line(earlier.text);
+    return exit_success;
+  }
+  if (a.resume && !a.restart_if_changed) {
+    return refuse("--resume: " + earlier.text + "; --restart-if-changed begins a new run",
+                  {run_cause::other_checkpoint});
+  }
+  log_line("warning: a new run begins: " + earlier.text);
+  a.resume.reset();
+  return std::nullopt;
+}
+
 /// What a host that stops for a new list leaves to its next start.
 struct list_change {
   std::mutex mutex;
@@ -189,24 +213,15 @@ std::optional<int> run_with_present_list(run_arguments& a,
   }
   if (a.exit_zero_on_stop) count_stop_as_success();
   heed_end_signals();
-  if (a.skip_finished) {
-    auto as_run = file->options;
-    if (as_run.program.enabled() && as_run.program.hash.empty()) {
-      return refuse_flag("--skip-finished", "it recognises a federated program by program.hash");
-    }
-    if (a.start_from)
-      optimizers::modules().adopt_start_folder(*a.start_from, as_run.model, as_run.data);
-    if (const auto note = finished_before(as_run, a.report, a.resume)) {
-      log_line(*note);
-      return exit_success;
-    }
-  }
+  if (const auto status = a.skip_finished ? skip_if_finished(a, file->options) : std::nullopt)
+    return status;
   std::unique_ptr<run_observer> others;
   std::optional<whole_run> all;
   try {
     auto wishes = wishes_of(a);
     if (wishes.host) watch_host_list(a, *overrides, change, *wishes.host);
     wishes.restart_if_changed = a.restart_if_changed;
+    wishes.completes_report = a.skip_finished && a.report;
     wishes.before_list_change = so_far;
     wishes.checkpoints = a.checkpoints;
     if (emits_events()) wishes.on_event = emit_event;
@@ -302,9 +317,10 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
       ->check(whole_number(0, 86'400))
       ->type_name("SECONDS");
   command.add_flag("--quiet", a.quiet, "Do not print progress on stderr or the summary on stdout");
-  command.add_flag("--skip-finished", a.skip_finished,
-                   "Exit immediately with status 0 if the `--report` folder or the `--resume` "
-                   "checkpoint shows that this run has already finished");
+  command.add_flag(
+      "--skip-finished", a.skip_finished,
+      "Exit immediately with status 0 if the `--report` folder, or else the `--resume` "
+      "checkpoint shows that this run has already finished, with the same script and data");
   command.add_flag("--restart-if-changed", a.restart_if_changed,
                    "Start a new run if the `--resume` checkpoint has other settings, instead of "
                    "exiting with status 2");

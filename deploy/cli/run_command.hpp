@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -40,6 +41,10 @@ void add_run_flags(CLI::App& command, run_arguments& into);
 
 /// The same but for the swarm file.
 void add_more_run_flags(CLI::App& command, run_arguments& into);
+
+/// `starling node`, with another way to run the host.
+CLI::App& add_node_command(CLI::App& program, int& status,
+                           std::function<int(const run_arguments&)> run_host);
 
 /// Runs to the end, writes what was asked for, and returns the exit status.
 int run(const run_arguments& a);

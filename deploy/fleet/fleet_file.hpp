@@ -9,6 +9,7 @@
 
 #include "actors/core/plan/swarm_options.hpp"
 #include "deploy/config/config_error.hpp"
+#include "deploy/fleet/archived_file.hpp"
 #include "messages/types/result.hpp"
 
 namespace starling::deploy {
@@ -43,7 +44,9 @@ struct fleet {
   /// After so long without a word from here a node is ended; and an SSH connection, from here.
   std::chrono::microseconds silence_max = std::chrono::seconds(30);
   std::vector<fleet_host> hosts;
-  std::filesystem::path host_lists{};  ///< `hosts.signed` beside the swarm file; empty: none.
+  std::filesystem::path host_lists{};     ///< `hosts.signed` beside the swarm file; empty: none.
+  std::vector<archived_file> code{};      ///< Of the user; each host gets it. See `with_code`.
+  std::vector<std::string> node_flags{};  ///< Further ones for each `starling node`.
 };
 
 /// Reads a fleet file and the swarm file that it names.

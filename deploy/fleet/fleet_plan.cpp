@@ -20,6 +20,7 @@ std::string host_plan(const fleet& f, const fleet_host& host, const std::string&
   for (const auto& file : sent_files(f, host)) {
     text += "           " + file.from.string() + " as " + file.name + '\n';
   }
+  for (const auto& file : f.code) text += "           " + file.name + '\n';
   text += "  starts   " + shell_line(node_command(f, host, own_program)) + '\n';
   text += "  brings   report/* to " + (output / host.name).string() + '\n';
   return text;

@@ -40,6 +40,7 @@ while IFS= read -r line; do
       fi
       : >.starling-fleet || fail "$rest cannot be written" ;;
     file)
+      case $rest in */*) mkdir -p -- "${rest%/*}" ;; esac
       while IFS= read -r line && [ "$line" != . ]; do printf '%s\n' "${line#|}"; done >"$rest.part"
       [ "$line" = . ] && mv -f -- "$rest.part" "$rest" || fail "$rest cannot be written" ;;
     silence) half=$rest ;;
@@ -215,6 +216,7 @@ std::vector<std::string> node_command(const fleet& f, const fleet_host& host,
   if (!host.metrics.empty()) add({"--metrics", host.metrics});
   if (f.swarm.checkpoint.every > 0 || f.swarm.checkpoint.automatic)
     add({"--set", "checkpoint.path=checkpoint"});
+  words.insert(words.end(), f.node_flags.begin(), f.node_flags.end());
   return words;
 }
 
@@ -229,6 +231,11 @@ messages::result<std::string, std::string> opening_words(const fleet& f, const f
     auto content = read_whole(one.from);
     if (!content) return content;
     auto file = file_words(one.name, *content);
+    if (!file) return file;
+    words += *file;
+  }
+  for (const auto& one : f.code) {
+    auto file = file_words(one.name, one.content);
     if (!file) return file;
     words += *file;
   }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/core/reports/run_event.hpp"
+#include "deploy/library/state/input_fingerprints.hpp"
 #include "deploy/library/state/run_recorder_driver.hpp"
 
 namespace starling {
@@ -26,6 +27,17 @@ run_event event_of(const run_news& news) {
 }  // namespace starling
 
 namespace starling::deploy {
+
+process_files files_of_process(const run_wishes& wishes) {
+  process_files own{.key = wishes.signing_key.value_or(""),
+                    .report = wishes.report.value_or(""),
+                    .resume = wishes.resume.value_or("")};
+  if (!wishes.host) return own;
+  own.host = wishes.host->name;
+  own.data = wishes.host->data;
+  own.key = wishes.host->key;
+  return own;
+}
 
 recorder_options recorder_options_of(const run_wishes& wishes) {
   if (wishes.signing_key) {

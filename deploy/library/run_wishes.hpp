@@ -121,10 +121,15 @@ struct run_wishes {
   checkpoint_pace checkpoints = checkpoint_pace::blocking;
   /// What this process has done before a new list of hosts; its rounds and totals are added.
   std::shared_ptr<const run_result> before_list_change{};
+  /// A `resume` from the last round writes the report from the checkpoint, and is no error.
+  bool completes_report = false;
 
   /// To `on_news`; without it, warnings go to stderr. An empty text is no news.
   void tell(run_news::kind what, const std::string& text, attribution why = {}) const;
 };
+
+struct process_files;
+process_files files_of_process(const run_wishes& wishes);
 
 struct recorder_options;
 /// How the run is logged and signed. Reads the signing key. Throws: invalid_swarm, for `--key`.

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/checkpoint/last_result.hpp"
 #include "actors/core/checkpoint/resume.hpp"
 #include "actors/core/checkpoint/save_schedule.hpp"
 #include "actors/core/compatibility/table.hpp"
@@ -186,6 +187,8 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     // After the report's folder has been made, for the checkpoint may lie in it.
     const auto why = checkpoints_.writes() ? checkpoints_.try_out() : std::string();
     if (!why.empty()) throw invalid_swarm("checkpoint.path", why);
+    if (!options_.program.enabled() && (wishes_.report || checkpoints_.writes() || wishes_.resume))
+      fingerprints_ = fingerprint_inputs(options_, files_of_process(wishes_));
     if (options_.program.enabled() || own.program) {
       prepare_program(std::move(own));
     } else if (options_.split.enabled()) {
@@ -402,7 +405,11 @@ const report_input& whole_run::run(actors::run_settings settings) {
     if (const auto& earlier = wishes_.before_list_change) add_earlier_rounds(*earlier, result);
     complete(std::move(result), external != nullptr);
   };
-  actors::run_in_process(std::move(ready_.run), settings);
+  if (auto saved = actors::result_in_checkpoint(ready_.run)) {
+    settings.on_result(*saved);
+  } else {
+    actors::run_in_process(std::move(ready_.run), settings);
+  }
   for (const auto& service : services_) service->after_run(input_.result);
   return input_;
 }
@@ -449,6 +456,12 @@ void whole_run::complete(run_result outcome, bool external) {
   emit_ending(result, !found.found()       ? run_cause::unspecified
                       : found.has_diverged ? run_cause::diverged
                                            : run_cause::learned_nothing);
+  add_files_beside_model();
+  recorder_->conclude(input_);
+}
+
+void whole_run::add_files_beside_model() {
+  const auto& result = input_.result;
   if (wishes_.report && wishes_.model_file) {
     auto bytes = wishes_.model_file(result);
     if (!bytes.empty()) input_.beside_model["model.safetensors"] = std::move(bytes);
@@ -472,11 +485,12 @@ void whole_run::complete(run_result outcome, bool external) {
     tell(run_news::kind::remark,
          "the hosts have agreed on no model, so the run folder has only this host's");
   }
+  if (auto text = fingerprints_.text(); wishes_.report && !text.empty())
+    input_.beside_model[fingerprints_file] = std::move(text);
   if (wishes_.report && wishes_.report_files) {
     for (auto& [name, bytes] : wishes_.report_files(result))
       input_.beside_model[name] = std::move(bytes);
   }
-  recorder_->conclude(input_);
 }
 
 std::string whole_run::write_reputations() {

@@ -14,6 +14,7 @@
 #include "deploy/library/service/registry.hpp"
 #include "deploy/library/state/checkpoint_news.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
+#include "deploy/library/state/input_fingerprints.hpp"
 #include "deploy/library/state/run_recorder_driver.hpp"
 #include "deploy/report/figures/report_input.hpp"
 #include "deploy/report/members/node_labels.hpp"
@@ -85,6 +86,8 @@ class whole_run {
   void announce_compliance();
   /// Returns the names that the checkpoint holds.
   data_names resume(actors::plug_ins& own);
+  /// The rest of `resume`, once the checkpoint is known to fit.
+  void continue_from(actors::checkpoint saved, const data_names& recorded, actors::plug_ins& own);
   /// Reads tables as a checkpoint or a starting model has, unless `stored` is unspecified.
   void adopt_reader(reader_version stored);
   void check_and_record_names(const data_names& recorded);
@@ -94,12 +97,15 @@ class whole_run {
   void identify_run();
   void add_rejected_hosts(run_result& result);
   void keep_newer_checkpoint() const;
+  /// Warns if the inputs differ from those of `saved`. Returns the difference if no round is left.
+  [[nodiscard]] std::string compare_inputs(const actors::checkpoint& saved) const;
   /// With `checkpoint.automatic`: resumes from `checkpoint.path` if that run is unfinished.
   void find_own_checkpoint();
   void mark_finished(const run_result& result) const;
   void read_reputations();
   /// After this `input_` must not change: the audit log has the hashes of its files.
   void complete(run_result outcome, bool external);
+  void add_files_beside_model();
   void tell(run_news::kind what, const std::string& text, attribution why = {}) const {
     wishes_.tell(what, text, std::move(why));
   }
@@ -131,6 +137,7 @@ class whole_run {
   struct rejected_hosts;
   std::shared_ptr<rejected_hosts> rejected_;
   std::size_t warned_before_ = 0;
+  input_fingerprints fingerprints_;
   run_state state_{options_, wishes_, ready_, input_};
   std::vector<std::unique_ptr<run_service>> services_;
   std::shared_ptr<checkpoint_writer> writer_;  ///< Last, because its thread uses the others.

@@ -8,19 +8,36 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "It does not answer, and has not reported the end of a run."}
       - alert: StarlingRoundsStalled
-        expr: increase(starling_rounds_total[10m]) == 0
+        expr: >
+          increase(starling_rounds_total[10m]) == 0
+          unless max_over_time(starling_working[10m]) == 1
+          unless (starling_working unless starling_working offset 10m)
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: No round has closed for a quarter of an hour.}
+        annotations: {summary: "For a quarter of an hour no round has closed, and no host has worked."}
+      - alert: StarlingRunAbandoned
+        expr: >
+          min by (run) (last_over_time(starling_run_unfinished[1d])) == 1
+          and max by (run) (count_over_time(starling_run_unfinished[1d])) > 1
+          unless on (run) starling_run_unfinished
+        for: 5m
+        labels: {severity: critical}
+        annotations: {summary: "No host of the unfinished run {{ $labels.run }} is left."}
       - alert: StarlingGuaranteeLost
         expr: starling_guarantee_lost == 1
         labels: {severity: critical}
         annotations: {summary: More members lie than the rule withstands.}
       - alert: StarlingMemberKeptOut
-        expr: max_over_time(starling_counted_ratio[5m]) < 0.33
+        expr: >
+          max_over_time(starling_counted_ratio[5m]) < 0.33
+          or ((increase(starling_updates_missed_total[5m]) + increase(starling_updates_rejected_total[5m]))
+              / increase(starling_updates_expected_total[5m]) > 0.67 unless starling_peer_connected == 0)
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "The updates of node {{ $labels.node }} hardly count."}
+        annotations:
+          summary: >-
+            The updates of {{ if $labels.node }}node {{ $labels.node }}{{ else }}host {{ $labels.host }}{{ end }}
+            hardly count.
       - alert: StarlingPeerUnreachable
         expr: starling_peer_connected == 0 unless starling_peer_banned == 1
         for: 5m

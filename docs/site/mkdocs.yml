@@ -93,6 +93,7 @@ nav:
           - docs/guides/own-program.md
       - Deployment:
           - docs/guides/deploy.md
+          - docs/guides/clusters.md
           - docs/guides/federation.md
           - docs/guides/projects.md
           - docs/guides/services.md
@@ -164,6 +165,7 @@ nav:
           - docs/reference/events.md
           - docs/reference/fleet-file.md
           - docs/reference/host-lists.md
+          - docs/reference/cluster-folder.md
           - docs/reference/site-file.md
           - docs/reference/site-record.md
           - docs/reference/isolation.md
@@ -311,5 +313,6 @@ nav:
           - docs/decisions/0054-two-compilers-in-the-quick-build.md
           - docs/decisions/0055-every-actor-has-an-owner.md
           - docs/decisions/0056-healing.md
+          - docs/decisions/0057-schedulers.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

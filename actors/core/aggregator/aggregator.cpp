@@ -181,7 +181,8 @@ void aggregator::begin(round_number r, time_point now, effects& out) {
   announced_.reset();
   unsettled_.clear();
   heard_at_ = now;
-  was_held_ = false;
+  // After a restart, the nodes refuse to repeat a sum that the earlier process has begun.
+  was_held_ = buckets_ && plan_->heals() && !std::exchange(has_begun_a_sum_, true);
   // Who has answered the round before lacks its fragment alone.
   const auto news = before.value + 1 == r.value ? plan_->fragments().of(model_, before) : model_;
   for (node_id child : plan_->roster().any_move() ? children_ : working) {

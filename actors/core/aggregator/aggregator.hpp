@@ -39,6 +39,12 @@ class aggregator {
   void wake(messages::time_point now, effects& out);
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
 
+  /// The children whose updates the open round lacks; between rounds, its parent.
+  [[nodiscard]] std::vector<messages::node_id> awaited() const {
+    if (collecting_) return buckets_ ? buckets_->missing() : round_.missing();
+    return parent_ ? std::vector{*parent_} : std::vector<messages::node_id>();
+  }
+
   /// What a snapshot holds of it; see actors/core/checkpoint/archive.hpp.
   static auto saved_fields(auto& self) {
     return std::tie(self.jury_, self.calls_, self.heard_at_, self.number_, self.collecting_,
@@ -205,6 +211,7 @@ class aggregator {
   std::unique_ptr<state_fetch> fetch_;  ///< Of a root, before its first round.
   std::uint64_t moves_seen_ = 0;
   bool has_fetched_ = false;
+  bool has_begun_a_sum_ = false;
   bool was_held_ = false;  ///< In this secure round. Its failure is then none of the rule.
   std::shared_ptr<const root_term> term_;  ///< Null unless it has moved with an elected root.
 };

@@ -1,13 +1,16 @@
 // An aggregator whose children mask their updates: it sums each bucket, and gives the rule the
 // means. docs/protocols/buckets.md has the exchange.
 
+#include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <string>
 #include <utility>
 #include <variant>
 
 #include "actors/core/aggregator/aggregator.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
+#include "actors/core/plan/update_tally.hpp"
 
 namespace starling::actors {
 
@@ -56,6 +59,11 @@ void aggregator::serve_buckets(std::vector<bucket_request> requests, messages::t
 void aggregator::close_buckets(effects& out) {
   collecting_ = false;
   auto sums = buckets_->take();
+  if (const auto& tally = plan_->counters->updates) {
+    std::vector<messages::node_id> lost;
+    std::ranges::set_difference(round_.missing(), sums.survivors, std::back_inserter(lost));
+    tally->count_round(number_, sums.survivors, lost);
+  }
   auto decided = jury_.decide(sums.rows, number_, origin());
   decided.refused.clear();  // a verdict on a bucket says nothing about any one of its members
   if (!decided.combined && sums.rows.size() < sums.buckets) {

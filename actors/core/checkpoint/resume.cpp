@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "actors/core/checkpoint/last_result.hpp"
 #include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/core/plan/plug_ins.hpp"
 #include "messages/text/hexadecimal.hpp"
@@ -36,7 +37,7 @@ std::vector<double> restore_on_trial(const plan& run, node_id node) {
 }
 
 void check_rounds_left(const plan& run) {
-  if (run.rounds_before() < run.options.rounds.max) return;
+  if (run.rounds_before() < run.options.rounds.max || result_in_checkpoint(run)) return;
   throw invalid_swarm("rounds.max", "the checkpoint is from round " +
                                         std::to_string(run.rounds_before()) +
                                         ": nothing is left to do");

@@ -7,6 +7,7 @@
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/jury/loss_trial.hpp"
 #include "actors/core/jury/running_statistics.hpp"
+#include "actors/core/plan/update_tally.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "aggregation/robust/claim_bounds.hpp"
 #include "aggregation/robust/coordinate_wise/median.hpp"
@@ -87,6 +88,13 @@ aggregation::rule& jury::rule_of(round_number round) {
 }
 
 void jury::note(std::span<const refused_proposal> refused, const round& closing) {
+  if (const auto& tally = plan_->counters->updates) {
+    auto answered = closing.spoilers();
+    for (const auto& one : closing.contributions()) answered.push_back(one.sender);
+    const bool waits = plan_->options.rounds.mode != round_mode::asynchronous;
+    tally->count_round(closing.number(), answered,
+                       waits ? closing.missing() : std::vector<messages::node_id>());
+  }
   if (plan_->agreement && plan_->home) {
     const auto rounds = closing.rounds_of_updates();
     auto of = rounds.begin();

@@ -21,6 +21,10 @@ class leaf final : public participant {
   /// Whenever `next_deadline` has passed.
   void wake(messages::time_point now, effects& out);
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
+  /// Its parent, unless it is working.
+  [[nodiscard]] std::vector<messages::node_id> awaited() const {
+    return unsent() ? std::vector<messages::node_id>() : std::vector{parent_};
+  }
   /// For a snapshot.
   void exchange(archive& a);
 

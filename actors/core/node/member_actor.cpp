@@ -1,5 +1,11 @@
 #include "actors/core/node/member_actor.hpp"
 
+#include <set>
+#include <type_traits>
+
+#include "actors/core/plan/update_tally.hpp"
+#include "actors/core/reports/run_result.hpp"
+
 #include <exception>
 #include <type_traits>
 
@@ -12,6 +18,20 @@
 #include "messages/codec/encoded_size.hpp"
 
 namespace starling::actors {
+
+namespace {
+
+/// One update may have been refused for several reasons.
+void count_rejections(const member_report& report, update_tally& into) {
+  std::set<messages::node_id> senders;
+  for (const auto& one : report.refused) {
+    if (is_rejection(one.why) && one.why != messages::refusal::unknown_sender)
+      senders.insert(one.peer);
+  }
+  for (const auto sender : senders) into.count_rejection(sender);
+}
+
+}  // namespace
 
 namespace {
 
@@ -94,6 +114,7 @@ auto member_actor<Core>::resume(caf::execution_unit* worker, std::size_t message
 
 template <class Core>
 void member_actor<Core>::on_exit() {
+  end_outside_work();
   links_ = {};
   if constexpr (!std::is_same_v<Core, program_core>) {
     auto* next = wires_->shared->live.gate->successor();
@@ -121,6 +142,10 @@ void member_actor<Core>::step(Step&& run) {
   run(now, todo);
   for (;;) {
     const bool again = todo.again;
+    if constexpr (std::is_base_of_v<participant, Core>) {
+      if (delegated_at_ != messages::time_point() && !core_.has_delegated_work())
+        end_outside_work();  // the next round may delegate within this step
+    }
     carry_out(todo);
     if (!again) break;
     if (!may_step_at_once()) {
@@ -131,6 +156,35 @@ void member_actor<Core>::step(Step&& run) {
     core_.wake(now, todo);
   }
   arm(now);
+  if (wires_->shared->counters->phases.clock != nullptr) show_activity();
+}
+
+template <class Core>
+void member_actor<Core>::show_activity() {
+  auto& counters = *wires_->shared->counters;
+  if constexpr (std::is_base_of_v<participant, Core>) {
+    if (!core_.has_delegated_work() && !core_.emulates_work()) {
+      end_outside_work();
+    } else if (!std::exchange(works_outside_, true)) {
+      ++counters.phases.training_now;
+      if (core_.has_delegated_work()) delegated_at_ = counters.phases.clock();
+    }
+  }
+  if constexpr (requires { core_.awaited(); }) {
+    if (counters.updates && counters.updates->is_scraped())
+      counters.updates->note_awaited(id_, core_.awaited());
+  }
+}
+
+template <class Core>
+void member_actor<Core>::end_outside_work() {
+  if (!std::exchange(works_outside_, false)) return;
+  auto& phases = wires_->shared->counters->phases;
+  --phases.training_now;
+  if (delegated_at_ == messages::time_point()) return;
+  const auto took = (phases.clock() - std::exchange(delegated_at_, {})).count();
+  phases.busy += took;
+  phases.training += took;
 }
 
 /// Whether a `wake_up` to itself would be the next thing that this thread handles anyway. On
@@ -157,6 +211,7 @@ void member_actor<Core>::carry_out(effects& todo) {
     trace(*wires_->shared, clock(), id_, 100 + static_cast<std::uint64_t>(report.what),
           report.round.value);
     report.bytes = std::exchange(sent_bytes_, 0);
+    if (const auto& tally = wires_->shared->counters->updates) count_rejections(report, *tally);
     if (id_.value >= wires_->shared->graph->nodes()) {
       const auto& counters = *wires_->shared->counters;
       report.totals = process_totals{counters.bytes_sent, counters.samples_worked};

@@ -52,6 +52,9 @@ class member_actor : public member_handle::base {
   template <class Step>
   void step(Step&& run);
   void carry_out(effects& todo);
+  /// For the metrics, after a step.
+  void show_activity();
+  void end_outside_work();
   void send_report(member_report&& report);
   void send_letter(effects::outgoing&& letter);
   [[nodiscard]] bool may_step_at_once();
@@ -60,11 +63,13 @@ class member_actor : public member_handle::base {
 
   Core core_;
   messages::node_id id_;
-  bool started_ = false;  ///< By the first `wake_up`, or the first letter of its parent.
+  bool started_ = false;        ///< By the first `wake_up`, or the first letter of its parent.
+  bool works_outside_ = false;  ///< It is counted in `phase_times::training_now`.
   std::shared_ptr<const wiring> wires_;
   messages::lazy_vector<link_handle> links_;
   std::optional<messages::time_point> armed_;  ///< On the clock, which goes on in a pause.
   std::uint64_t sent_bytes_ = 0;               ///< Since the last report of a closed round.
+  messages::time_point delegated_at_{};  ///< Zero unless `works_outside_` is for a remote worker.
 };
 
 extern template class member_actor<node>;

@@ -39,6 +39,11 @@ class node final : public participant {
   /// Whenever `next_deadline` has passed, or `effects::again` asked for it.
   void wake(messages::time_point now, effects& out);
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
+  /// Those whose updates the open round lacks.
+  [[nodiscard]] std::vector<messages::node_id> awaited() const {
+    const bool waits = state_ == state::collecting && !unsent() && !asynchronous();
+    return waits ? round_.missing() : std::vector<messages::node_id>();
+  }
   /// For a snapshot.
   void exchange(archive& a);
   [[nodiscard]] std::vector<std::byte> rule_memory() { return jury_->memory(); }
@@ -236,7 +241,7 @@ class node final : public participant {
   std::unique_ptr<peer_mask_stage> bucket_;  ///< Null without secure aggregation.
   /// Asynchronous rounds: the latest updates that were accepted, ascending.
   messages::lazy_vector<std::pair<messages::round_number, messages::node_id>> used_updates_;
-  /// During a vote: how far the updates that came late are from this node's aggregate, descending.
+  /// During a vote: how far the updates are from this node's aggregate, if any came late.
   messages::lazy_vector<std::pair<double, messages::node_id>> late_distances_;
 
   static auto saved_fields(auto& self) {

@@ -10,6 +10,7 @@
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "actors/core/plan/update_tally.hpp"
 
 namespace starling::actors {
 
@@ -150,6 +151,8 @@ void participant::stand_still() {
 }
 
 void participant::work(effects& out) {
+  if (const auto& tally = plan_->counters->updates; tally && tally->is_scraped())
+    tally->note_awaited(id_, {});  // this step may last an hour
   auto proposed = [this] {
     const phase_times::timer timed(plan_->counters->phases, &phase_times::training);
     return strategy_->propose(number_);

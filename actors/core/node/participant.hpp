@@ -26,6 +26,11 @@ class participant {
   [[nodiscard]] messages::node_id id() const { return id_; }
   /// Empty where the strategy cannot save it.
   [[nodiscard]] std::vector<std::byte> strategy_state() const;
+  /// Whether firmware or a trainer actor is making its update.
+  [[nodiscard]] bool has_delegated_work() const {
+    return telling_ == telling::delegated || has_asked_ahead_;
+  }
+  [[nodiscard]] bool emulates_work() const { return telling_ == telling::working; }
 
  protected:
   /// What has become of its own proposal.

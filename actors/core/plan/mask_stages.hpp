@@ -83,6 +83,8 @@ class unmask_stage : public packet_stage {
                     const messages::tensor& base, messages::time_point now) = 0;
   [[nodiscard]] virtual bool complete() const = 0;
   [[nodiscard]] virtual outcome take() = 0;
+  /// The members whose answer an open sum lacks.
+  [[nodiscard]] virtual std::vector<messages::node_id> missing() const { return {}; }
 };
 
 }  // namespace starling::actors

@@ -40,6 +40,8 @@ struct fleet_replay;
 
 namespace starling::actors {
 
+class update_tally;
+
 /// In larger swarms nobody tells where its particles are.
 inline constexpr std::size_t positions_nodes_max = 1024;
 
@@ -70,6 +72,7 @@ struct run_counters {
   std::atomic<std::uint64_t> next_checkpoint{0};
   /// As the hosts have agreed on it; null in one process.
   std::atomic<std::shared_ptr<const std::string>> run_id;
+  std::shared_ptr<update_tally> updates;  ///< Set before the run; null in one process.
 };
 
 /// What a run resumes from: the last state that each member had saved when `round` closed.

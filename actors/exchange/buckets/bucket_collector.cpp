@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
@@ -66,6 +67,14 @@ bucket_collector::outcome bucket_collector::take() {
   sums_.clear();
   finished_ = summed_ = 0;
   due_.reset();
+  return all;
+}
+
+std::vector<messages::node_id> bucket_collector::missing() const {
+  std::vector<messages::node_id> all;
+  for (const auto& [bucket, sum] : sums_) {
+    if (!sum.finished()) std::ranges::copy(sum.missing(), std::back_inserter(all));
+  }
   return all;
 }
 

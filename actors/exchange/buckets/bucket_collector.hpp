@@ -29,6 +29,7 @@ class bucket_collector final : public unmask_stage {
 
   /// Ends the round; unfinished buckets are missing.
   [[nodiscard]] outcome take() override;
+  [[nodiscard]] std::vector<messages::node_id> missing() const override;
   /// For a snapshot.
   void exchange(archive& a) override;
 

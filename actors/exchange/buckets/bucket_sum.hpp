@@ -48,6 +48,9 @@ class bucket_sum {
   /// For a snapshot. It holds the combiner's inputs, which reading replays.
   void exchange(archive& a);
 
+  /// Those whose answer to the present step is missing. Only while it is not finished.
+  [[nodiscard]] std::vector<messages::node_id> missing() const;
+
  private:
   void restart_timers(messages::time_point now);
   void follow_step(const std::vector<aggregation::combiner_packet>& packets,
@@ -57,7 +60,7 @@ class bucket_sum {
   bool close_step(messages::time_point now, std::vector<bucket_request>& out);
   void ask_again(std::vector<bucket_request>& out) const;
   void take_sum();
-  [[nodiscard]] std::vector<messages::node_id> missing() const;
+
   [[nodiscard]] std::uint64_t deadlines_max() const;
 
   std::shared_ptr<const plan> plan_;

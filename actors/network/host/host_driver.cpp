@@ -272,6 +272,8 @@ void host_actors::closed(messages::round_number round) {
   auto& totals = *wires_->shared->between_hosts;
   count(totals.rounds_closed);
   note_slowest_host(totals, round.value);
+  if (const auto& updates = wires_->shared->counters->updates)
+    note_lagging_host(totals, *updates, round.value);
   caf::anon_send(muster_, round_passed{round});
 }
 

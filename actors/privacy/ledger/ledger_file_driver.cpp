@@ -7,12 +7,12 @@
 #include <system_error>
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "actors/system/descriptor_driver.hpp"
 #include "actors/system/durable_write_driver.hpp"
+#include "actors/system/file_lock_driver.hpp"
 #include "actors/system/output_place_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "optimizers/privacy/ledger/ledger_text.hpp"
@@ -87,19 +87,17 @@ ledger_file::outcome change_ledger_at(const std::filesystem::path& named,
   if (!create_ledger_directory(path.parent_path())) {
     return ledger_system_error("cannot create the folder of the privacy ledger");
   }
-  const std::string lock_path = path.string() + ".lock";
-  const descriptor lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0666));
-  if (!lock.open()) return ledger_system_error("cannot create the lock of the privacy ledger");
-  while (::flock(lock.number(), LOCK_EX) != 0) {
-    if (errno != EINTR) return ledger_system_error("cannot lock the privacy ledger");
+  const auto lock = file_lock::take(path.string() + ".lock", {.waits = true, .creates_with = 0666});
+  if (!lock) {
+    return ledger_system_error(lock.error().what == lock_error::kind::no_file
+                                   ? "cannot create the lock of the privacy ledger"
+                                   : "cannot lock the privacy ledger");
   }
   auto ledger = read_ledger_at(path);
   if (ledger) ledger = change(*std::move(ledger));
   if (ledger && !replace_locked_file(path, optimizers::ledger_to_text(*ledger))) {
     ledger = ledger_system_error("cannot write the privacy ledger");
   }
-  // Closing would not release the lock while a forked child has a copy of the descriptor.
-  ::flock(lock.number(), LOCK_UN);
   return ledger;
 }
 

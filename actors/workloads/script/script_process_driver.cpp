@@ -1,5 +1,6 @@
 #include "actors/workloads/script/script_process_driver.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -7,10 +8,12 @@
 #include <cstdlib>
 #include <cstring>
 #include <iostream>
+#include <set>
 #include <utility>
 
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 #include "actors/core/reports/run_event.hpp"
 
@@ -39,6 +42,45 @@ std::string listen_for_script(const descriptor& listener, const std::string& fol
 std::string interpreter_of(const script_options& how) {
   const char* installed = std::getenv("STARLING_INTERPRETER");
   return !how.python.empty() ? how.python : installed != nullptr ? installed : "python3";
+}
+
+/// Whether srun, mpirun or torchrun has set this variable to tell a process its rank. It would make
+/// a training library take the hosts for its own ranks.
+bool is_rank_variable(std::string_view name) {
+  static const std::set<std::string_view> names{"SLURM_NTASKS",
+                                                "SLURM_NPROCS",
+                                                "SLURM_NTASKS_PER_NODE",
+                                                "SLURM_TASKS_PER_NODE",
+                                                "SLURM_PROCID",
+                                                "SLURM_LOCALID",
+                                                "SLURM_NODEID",
+                                                "SLURM_GTIDS",
+                                                "SLURM_NNODES",
+                                                "SLURM_NODELIST",
+                                                "SLURM_JOB_NUM_NODES",
+                                                "SLURM_STEP_NUM_TASKS",
+                                                "RANK",
+                                                "LOCAL_RANK",
+                                                "GROUP_RANK",
+                                                "NODE_RANK",
+                                                "WORLD_SIZE",
+                                                "MASTER_ADDR",
+                                                "MASTER_PORT",
+                                                "LOCAL_WORLD_SIZE"};
+  constexpr std::array families{"OMPI_COMM_WORLD_", "MV2_COMM_WORLD_", "MPI_LOCAL", "PMI_", "PMIX_",
+                                "JSM_NAMESPACE_",   "TORCHELASTIC_"};
+  return names.contains(name) ||
+         std::ranges::any_of(families, [name](const char* one) { return name.starts_with(one); });
+}
+
+/// The options of env(1) that remove those.
+std::vector<std::string> without_rank_variables() {
+  std::vector<std::string> options;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string name(*entry, std::strcspn(*entry, "="));
+    if (is_rank_variable(name)) options.insert(options.end(), {"-u", name});
+  }
+  return options;
 }
 
 }  // namespace
@@ -74,6 +116,8 @@ script_process::script_process(const script_options& how, nlohmann::json place, 
       "env",
       "_STARLING_NODE=" + place.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
       "OMP_NUM_THREADS=" + std::to_string(threads), "PYTHONUNBUFFERED=1", python_};
+  const auto removed = without_rank_variables();
+  words.insert(words.begin() + 1, removed.begin(), removed.end());
   if (how.ranks > 1) {
     words.insert(words.end(),
                  {"-m", "torch.distributed.run", "--standalone", "--local-addr=127.0.0.1",

@@ -85,6 +85,14 @@ void add_script_flags(CLI::App& command, script_flags& into) {
       ->type_name("N");
 }
 
+void add_include_flag(CLI::App& command, std::vector<std::string>& into) {
+  command
+      .add_option("--include", into,
+                  "Also send this file or folder, which is in the script's folder. May be repeated")
+      ->type_name("FILE")
+      ->allow_extra_args(false);
+}
+
 void add_rehearsal_flag(CLI::App& command, script_flags& into) {
   command
       .add_option(

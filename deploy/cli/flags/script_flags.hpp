@@ -15,6 +15,8 @@ struct script_flags {
   std::string rehearsal;  ///< NAME=FOLDER.
 };
 void add_script_flags(CLI::App& command, script_flags& into);
+/// For the commands that send a script to other machines.
+void add_include_flag(CLI::App& command, std::vector<std::string>& into);
 void add_rehearsal_flag(CLI::App& command, script_flags& into);
 
 /// `overrides` with the keys that these flags set for this swarm file.

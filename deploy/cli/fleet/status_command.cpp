@@ -13,7 +13,9 @@
 
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/fleet/cluster_commands.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
+#include "deploy/fleet/cluster/cluster_folder_driver.hpp"
 #include "deploy/fleet/fleet_file.hpp"
 #include "deploy/fleet/status/scrape_driver.hpp"
 
@@ -27,8 +29,15 @@ struct status_arguments {
   std::size_t every_seconds = 0;
 };
 
+bool names_cluster_run(const status_arguments& a) {
+  std::error_code missing;
+  return a.targets.size() == 1 && !std::filesystem::is_regular_file(a.targets[0], missing) &&
+         has_cluster_run(a.targets[0]);
+}
+
 /// The nodes of a fleet file, or those at the addresses.
 int status_once(const status_arguments& a, const std::optional<fleet>& f) {
+  if (names_cluster_run(a)) return show_cluster_status(read_cluster_run(a.targets[0]), a.json);
   const auto all = f ? ask_fleet(*f) : ask_addresses(a.targets);
   std::cout << (a.json ? status_json(all) : status_table(all)) << std::flush;
   return all_reached(all) && std::cout ? exit_success : exit_failed;
@@ -38,6 +47,7 @@ int show_status(const status_arguments& a) {
   std::optional<fleet> f;
   std::error_code error;
   for (const auto& target : a.targets) {
+    if (names_cluster_run(a)) break;
     if (!std::filesystem::exists(target, error) && target.find(':') != target.npos) continue;
     if (a.targets.size() > 1) return refuse(target + ": several TARGETs are HOST:PORT each");
     auto file = read_fleet_file(target);
@@ -61,14 +71,16 @@ void add_status(CLI::App& program, int& status) {
   auto a = std::make_shared<status_arguments>();
   command
       ->add_option("TARGET", a->targets,
-                   "A fleet file, or the metrics addresses (`HOST:PORT`) of one or more hosts")
+                   "A fleet file, the `--report` folder of `starling up --on`, or the metrics "
+                   "addresses (`HOST:PORT`) of one or more hosts")
       ->required()
       ->type_name("");
   command->add_flag("--json", a->json, "Print JSON instead of a table");
   command->add_option("--every", a->every_seconds, "Refresh every `N` seconds until Ctrl-C")
       ->check(whole_number(1, 86'400))
       ->type_name("N");
-  command->footer("The exit status is 1 if any host did not respond.");
+  command->footer(
+      "The exit status is 1 if any host did not respond, or on a cluster has failed or stopped.");
   command->callback([a, &status] { status = show_status(*a); });
 }
 

@@ -16,10 +16,13 @@
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/cli/flags/output_flags.hpp"
+#include "deploy/cli/fleet/cluster_commands.hpp"
+#include "deploy/config/swarm_file.hpp"
 #include "deploy/fleet/fleet_driver.hpp"
 #include "deploy/fleet/fleet_file.hpp"
 #include "deploy/fleet/fleet_plan.hpp"
 #include "deploy/fleet/fleet_results.hpp"
+#include "deploy/fleet/provision/shipped_code.hpp"
 #include "deploy/fleet/schedulers/manifests.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/earlier/replaced_inputs.hpp"
@@ -39,14 +42,17 @@ struct up_arguments {
   std::optional<std::string> json;  ///< "-": stdout.
   bool quiet = false;
   std::string services{};
-  std::string image = "starling:" STARLING_VERSION;
   bool force = false;
+  cluster_flags cluster{};
 };
 
 int write_services(const up_arguments& a, const fleet& f) {
   const auto memory = request_memory(f.swarm);
   if (!memory.warning.empty()) print_warnings({memory.warning});
-  for (const auto& one : service_files(f, a.image, memory)) {
+  auto image = a.cluster.kubernetes.image;
+  if (image.empty())
+    image = f.code.empty() ? "starling:" STARLING_VERSION : "starling:" STARLING_VERSION "-python";
+  for (const auto& one : service_files(f, image, memory)) {
     const auto path = fs::path(a.services) / one.name;
     fs::create_directories(path.parent_path());
     actors::pending_file file(path);
@@ -109,21 +115,30 @@ std::string keep_earlier_reports(const up_arguments& a, const fleet& f, const fs
 }
 
 int up(const up_arguments& a) {
-  const auto file = read_fleet_file(a.file);
+  const fs::path output =
+      fs::absolute(a.output.value_or((fs::path("runs") / fs::path(a.file).stem()).string()));
+  if (a.yes && a.json && a.json != "-") {
+    if (const auto why = unwritable_file(*a.json); !why.empty()) return refuse("--json: " + why);
+  }
+  if (!a.cluster.engine.empty())
+    return up_on_cluster(a.file, output, a.yes, a.cluster, {a.json, a.quiet});
+  auto listed = read_fleet_file(a.file);
+  if (!listed) {
+    const int status = refuse(listed.error());
+    if (read_swarm_file(a.file))
+      std::cerr << "hint: a swarm file needs --on slurm or --on kubernetes\n";
+    return status;
+  }
+  const auto file = with_code(*std::move(listed), {a.cluster.script.file, a.cluster.includes});
   if (!file) return refuse(file.error());
   if (const auto why = why_impossible(*file); !why.empty()) return refuse(a.file + ": " + why);
   if (!a.services.empty()) return write_services(a, *file);
   std::error_code error;
   const auto own = fs::read_symlink("/proc/self/exe", error).string();
-  const fs::path output =
-      fs::absolute(a.output.value_or((fs::path("runs") / fs::path(a.file).stem()).string()));
   if (!a.yes) {
     std::cout << plan_text(*file, own, output) << "\nNothing was done; --yes does it.\n"
               << std::flush;
     return std::cout ? exit_success : exit_failed;
-  }
-  if (a.json && a.json != "-") {
-    if (const auto why = unwritable_file(*a.json); !why.empty()) return refuse("--json: " + why);
   }
   if (const auto why = keep_earlier_reports(a, *file, output); !why.empty()) return refuse(why);
   for (const auto& host : file->hosts) {
@@ -146,9 +161,12 @@ int up(const up_arguments& a) {
 
 void add_up(CLI::App& program, int& status) {
   auto* command =
-      program.add_subcommand("up", "Start and supervise the hosts of a fleet, locally or over SSH");
+      program.add_subcommand("up", "Run a swarm on Slurm or Kubernetes, or a fleet over SSH");
   auto a = std::make_shared<up_arguments>();
-  command->add_option("FILE", a->file, "Fleet file (YAML). See `docs/reference/fleet-file.md`")
+  command
+      ->add_option("FILE", a->file,
+                   "A swarm file with `--on`, or else a fleet file. See `docs/guides/clusters.md` "
+                   "and `docs/reference/fleet-file.md`")
       ->required()
       ->type_name("");
   command->add_flag(
@@ -156,8 +174,8 @@ void add_up(CLI::App& program, int& status) {
       "Start the hosts. Without this option, the command only prints its plan (a dry run)");
   command
       ->add_option("--report", a->output,
-                   "Collect the hosts' reports and logs in this folder. Default: `runs/NAME` "
-                   "for the fleet file `NAME.yaml`")
+                   "Bring the run's report to this folder, or those of a fleet's hosts. Default: "
+                   "`runs/NAME` for the file `NAME.yaml`")
       ->type_name("DIR");
   command
       ->add_option("--json", a->json,
@@ -171,12 +189,21 @@ void add_up(CLI::App& program, int& status) {
                    "folder instead of starting the hosts")
       ->excludes("--yes")
       ->type_name("DIR");
-  command->add_option("--image", a->image, "Container image to use in the Kubernetes manifests")
-      ->capture_default_str()
+  command
+      ->add_option(
+          "--image", a->cluster.kubernetes.image,
+          "Container image of the hosts on Kubernetes. Default: `starling:" STARLING_VERSION
+          "`, with `-python` at its end for a script")
       ->type_name("NAME");
+  add_cluster_flags(*command, a->cluster);
+  add_include_flag(*command, a->cluster.includes);
+  command->get_option("--on")->excludes("--services");
   command->footer(
-      "Ctrl-C stops the hosts gracefully, and a second Ctrl-C kills them. A host also stops by "
-      "itself if this command ends in any other way or the connection to the host is lost.");
+      "With `--on`, the run outlives this command and Ctrl-C; see `attach`, `status` and `down`.\n"
+      "With a fleet, Ctrl-C stops the hosts gracefully, and a second Ctrl-C kills them. A host "
+      "also "
+      "stops by itself if this command ends in any other way or the connection to the host is "
+      "lost.");
   command
       ->add_flag("--force", a->force, "Replace the files that an earlier `--services` has written")
       ->needs("--services");

@@ -12,6 +12,7 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
+#include "deploy/cli/flags/script_flags.hpp"
 #include "deploy/cli/inputs/swarm_paths.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/config/key.hpp"
@@ -19,6 +20,7 @@
 #include "deploy/fleet/provision/host_files.hpp"
 #include "deploy/fleet/provision/hosts_text.hpp"
 #include "deploy/fleet/provision/provision_driver.hpp"
+#include "deploy/fleet/provision/shipped_code.hpp"
 #include "deploy/report/figures/text_table.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/text/utc_time.hpp"
@@ -41,6 +43,7 @@ struct provision_arguments {
   bool archive = false;
   bool force = false;
   bool danger_force_removal = false;
+  code_choice code{};
 };
 
 using read_fleet = messages::result<fleet, std::string>;
@@ -150,7 +153,7 @@ std::string needed(const provisioned_host& host) {
 }
 
 /// Files that the swarm file names by path, and that no folder has.
-void tell_places(const swarm_options& options) {
+void tell_places(const swarm_options& options, bool has_code) {
   constexpr auto not_copied =
       ": not copied. A host that uses it needs it where its swarm.yaml says.\n";
   for (const key& one : keys()) {
@@ -163,7 +166,8 @@ void tell_places(const swarm_options& options) {
                 << ": each host needs its data where its swarm.yaml says; a relative path"
                 << " begins there.\n";
     } else if (use != path_use::not_read && use != path_use::if_present &&
-               one.path != "program.file" && one.path != "privacy.ledger") {
+               one.path != "program.file" && one.path != "privacy.ledger" &&
+               (one.path != "script.file" || !has_code)) {
       std::cout << one.path << not_copied;
     }
   }
@@ -246,7 +250,7 @@ void tell(const fleet& f, const provision_arguments& a, const provision_wishes& 
   std::cout << "The swarm file with the peer ids is " << (wishes.output / "swarm.yaml").string()
             << "; each folder has a copy.\n";
   if (new_list) print_new_list(*new_list, a);
-  tell_places(f.swarm);
+  tell_places(f.swarm, !f.code.empty());
   if (f.swarm.checkpoint.every > 0 && !f.swarm.checkpoint.path.empty()) {
     std::cout
         << "checkpoint.path is not used: each host writes the file `checkpoint` in its folder."
@@ -293,7 +297,9 @@ int provision_hosts(const provision_arguments& a) {
   }
   const auto read = wishes.fleet ? fleet_of_file(a) : fleet_of_swarm(a);
   if (!read) return refuse(read.error());
-  const auto made = provision(*read, wishes);
+  const auto shipped = with_code(*read, a.code);
+  if (!shipped) return refuse(shipped.error());
+  const auto made = provision(*shipped, wishes);
   if (!made) {
     refuse(made.error().why);
     return made.error().in_file ? exit_usage : exit_failed;
@@ -305,7 +311,7 @@ int provision_hosts(const provision_arguments& a) {
       return exit_failed;
     }
   }
-  tell(*read, a, wishes, *made, new_list);
+  tell(*shipped, a, wishes, *made, new_list);
   return std::cout ? exit_success : exit_failed;
 }
 
@@ -326,6 +332,12 @@ void add_provision(CLI::App& program, int& status) {
                    "Certificate requests from `starling request`. Their hosts keep their own keys, "
                    "and none are created for them, now or in later calls")
       ->type_name("FILE");
+  command
+      ->add_option("--script", a->code.script,
+                   "Train with this Python script. Each host gets it, and what it imports from its "
+                   "folder. Default: `script.file`, if it is beside the swarm file")
+      ->type_name("FILE");
+  add_include_flag(*command, a->code.includes);
   command->add_flag("--archive", a->archive,
                     "Also write each host's folder as a `.tar.gz` archive");
   command->add_flag("--tls", a->tls,

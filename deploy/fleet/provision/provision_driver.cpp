@@ -104,10 +104,10 @@ class provisioner {
       earlier_swarm_ = text_of(wishes_.output / "swarm.yaml");
     keep(wishes_.output / "swarm.yaml", f_.swarm_text);
     put(wishes_.output / "swarm.yaml", f_.swarm_text, everybody_reads);
-    copy_program_to(wishes_.output);
     for (std::size_t i = 0; i < members_.size(); ++i) {
       if (!f_.swarm.hosts.list[i].is_seat()) equip(i);
     }
+    copy_code_to(wishes_.output);
     if (wishes_.fleet) write_fleet();
     if (lists_.new_list && wishes_.on_new_list) wishes_.on_new_list(*lists_.new_list);
     return std::move(made_);
@@ -242,18 +242,27 @@ class provisioner {
     const auto& file = f_.swarm.program.file;
     if (file.empty()) return;
     const auto where = f_.swarm_path.string() + ": program.file: ";
-    program_path_ = path_below(f_.swarm_path, file);
-    if (program_path_.empty()) refuse_file(where + "hosts get a copy: put it in the same folder");
+    const auto below = path_below(f_.swarm_path, file);
+    if (below.empty()) refuse_file(where + "hosts get a copy: put it in the same folder");
     auto bytes = read_whole(file);
     if (!bytes) refuse_file(where + bytes.error());
-    program_ = *std::move(bytes);
+    f_.code.push_back({below.string(), *std::move(bytes)});
   }
 
-  bool copy_program_to(const fs::path& into) {
-    if (program_path_.empty()) return false;
-    std::error_code error;  // `put` reports a missing folder
-    fs::create_directories((into / program_path_).parent_path(), error);
-    return put(into / program_path_, program_, everybody_reads);
+  /// Returns the names of the files that have changed. A site's own edit of a script is kept, so
+  /// the hosts come before the output's own copy.
+  std::vector<std::string> copy_code_to(const fs::path& into) const {
+    std::vector<std::string> changed;
+    for (const auto& file : f_.code) {
+      std::error_code error;  // `put` reports a missing folder
+      fs::create_directories((into / file.name).parent_path(), error);
+      const auto central = wishes_.output / file.name;
+      const bool is_copy = into != wishes_.output && is_there(into / file.name) &&
+                           is_there(central) && text_of(into / file.name) == text_of(central);
+      if (!is_copy && !f_.swarm.program.enabled()) keep(into / file.name, file.content);
+      if (put(into / file.name, file.content, file.rights)) changed.push_back(file.name);
+    }
+    return changed;
   }
 
   [[nodiscard]] certificate_terms terms(std::string name, std::chrono::days more = {}) const {
@@ -354,7 +363,7 @@ class provisioner {
     keep(made.folder / "start.sh", script);
     give(made, "swarm.yaml", f_.swarm_text);
     give(made, actors::host_lists_file, lists_.content);
-    if (copy_program_to(made.folder)) made.changed.push_back(program_path_.string());
+    for (auto& name : copy_code_to(made.folder)) made.changed.push_back(std::move(name));
     give(made, "start.sh", script);
     const auto packed = made.folder.string() + ".tar.gz";
     if (wishes_.archive || is_there(packed)) archive(made, packed);
@@ -402,8 +411,8 @@ class provisioner {
       const auto file = made.folder / one.name;
       if (is_there(file)) files.push_back({made.name + '/' + one.name, text_of(file), one.rights});
     }
-    const auto program = (made.name / program_path_).string();
-    if (!program_path_.empty()) files.push_back({program, program_, everybody_reads});
+    for (const auto& one : f_.code)
+      files.push_back({made.name + '/' + one.name, one.content, one.rights});
     put(into, transports::gzip(tar_archive(files, wishes_.now)), owner_only);
   }
 
@@ -424,8 +433,7 @@ class provisioner {
   const provision_wishes& wishes_;
   site_requests requests_{};
   std::vector<member> members_{};  // by the order of hosts.list
-  fs::path program_path_{};        // relative to the swarm file; empty without a program
-  std::string program_{};
+
   std::string earlier_swarm_{};  // what the output had before
   bool tls_ = false;
   certificate_authority authority_{};  // without its key where that is elsewhere

@@ -4,13 +4,9 @@
 #include <string>
 #include <vector>
 
-namespace starling::deploy {
+#include "deploy/fleet/archived_file.hpp"
 
-struct archived_file {
-  std::string name;  ///< With folders; at most 100 bytes.
-  std::string content;
-  unsigned rights = 0644;  ///< As chmod takes them.
-};
+namespace starling::deploy {
 
 /// The bytes of a tar archive (POSIX ustar) with these files, of nobody in particular.
 ///

@@ -3,8 +3,11 @@
 #include <set>
 #include <sstream>
 #include "deploy/containers/Containerfile.hpp"
+#include "deploy/containers/Containerfile.python.hpp"
 #include "deploy/fleet/guard.hpp"
-#include "deploy/report/run_directory.hpp"
+#include "deploy/fleet/schedulers/kubernetes_objects.hpp"
+#include "deploy/fleet/schedulers/start_files.hpp"
+
 #include "deploy/server/api/web_json.hpp"
 #include "deploy/systemd/hardening.conf.hpp"
 
@@ -23,18 +26,6 @@ std::string filled_in(std::string_view form,
   }
   return text.append(form);
 }
-
-constexpr std::string_view start_form = R"(#!/bin/sh
-# Runs this host in the working folder, and goes on from a checkpoint that is there.
-set -e
-for file in~files~; do
-  install -m 600 "$(dirname "$0")/$file" .
-done
-[ ! -s checkpoint ] || set -- --resume checkpoint --restart-if-changed "$@"
-# Kubernetes would take an evicted pod that exits with 0 for a finished one.
-[ -n "$KUBERNETES_SERVICE_HOST" ] || set -- --exit-zero-on-stop "$@"
-exec ~command~ --log json --skip-finished "$@"
-)";
 
 constexpr std::string_view unit_form = R"([Unit]
 Description=Starling host ~name~
@@ -175,23 +166,6 @@ std::string kubernetes_files(const std::string& kind, const std::string& name,
   return text + "---\n";
 }
 
-std::vector<archived_file> files_of_host(const fleet& f, fleet_host host) {
-  std::vector<archived_file> files{{"swarm.yaml", f.swarm_text}};
-  std::string names = " swarm.yaml";
-  for (const auto& one : sent_files(f, host)) {
-    const auto content = read_whole(one.from);
-    if (!content) throw std::runtime_error(content.error());
-    files.push_back({one.name, *content});
-    names += ' ' + one.name;
-  }
-  host.starling.clear();  // a service sees no home folder
-  files.push_back(
-      {"start",
-       filled_in(start_form,
-                 {{"files", names}, {"command", shell_line(node_command(f, host, "starling"))}})});
-  return files;
-}
-
 /// The start limit counts manual starts too, so it is switched off where nothing restarts.
 std::string systemd_unit(const fleet& f, const std::string& name, const std::string& credentials,
                          const std::string& mebibytes) {
@@ -206,24 +180,30 @@ std::string systemd_unit(const fleet& f, const std::string& name, const std::str
                                {"hardening", std::string(embedded::hardening_conf)}});
 }
 
-std::string kubernetes_host(const fleet& f, const std::string& name, const std::string& image,
-                            const std::vector<archived_file>& files, const std::string& mebibytes) {
-  const auto pod =
-      "restartPolicy: OnFailure\n      hostNetwork: true\n      "
-      "dnsPolicy: ClusterFirstWithHostNet\n      nodeSelector: {starling-host: \"" +
-      name + "\"}";
-  return apply_comment + kubernetes_files("Secret", name, files) +
-         filled_in(claim_form, {{"name", name}}) +
-         filled_in(job_form,
-                   {{"name", name},
-                    {"job", "backoffLimit: " + std::to_string(f.restarts_max)},
-                    {"pod", pod},
-                    {"image", as_text(image)},
-                    {"command", "[sh, /files/start]"},
-                    {"folder", "/tmp"},
-                    {"memory", mebibytes},
-                    {"files", "secret: {secretName: starling-" + name + '}'},
-                    {"work", "persistentVolumeClaim: {claimName: starling-" + name + '}'}});
+/// On the network of one labelled machine, because the swarm file has fixed addresses.
+std::string fixed_host_manifests(const fleet& f, const std::string& name, const std::string& image,
+                                 const std::vector<archived_file>& files,
+                                 const std::string& mebibytes) {
+  const auto& hosts = f.swarm.hosts;
+  const auto& peer = std::ranges::find(hosts.list, name, &host_options::name)->peer;
+  // Another swarm with this host name then gets an error for its Job, and replaces no keys.
+  const auto secret = "starling-" + name + '-' + sha256(f.swarm.name + peer).substr(0, 8);
+  kubernetes_host host{"starling-" + name, secret, files, image, "/tmp"};
+  // A pod may have to pull its image first.
+  if (hosts.start_within == hosts_options{}.start_within)
+    host.flags = {"--set", "hosts.start_within=10min"};
+  if (hosts.return_within == hosts_options{}.return_within)
+    host.flags.insert(host.flags.end(), {"--set", "hosts.return_within=10min"});
+  host.restarts_max = f.restarts_max;
+  host.final_statuses = {2};
+  constexpr std::size_t label_max = 63;
+  host.labels = {{"app.kubernetes.io/name", "starling"},
+                 {"app.kubernetes.io/instance", kubernetes_name(f.swarm.name, label_max)}};
+  auto& pod = host.pod["spec"];
+  pod = {{"hostNetwork", true}, {"dnsPolicy", "ClusterFirstWithHostNet"}};
+  pod["nodeSelector"]["starling-host"] = name;
+  pod["containers"][0]["resources"]["requests"] = {{"cpu", "1"}, {"memory", mebibytes + "Mi"}};
+  return apply_comment + to_yaml(objects_of(host));
 }
 
 constexpr std::size_t slurm_default_array_size = 1'001;
@@ -238,6 +218,8 @@ std::string batch_memory_mb(const batch_task& task) {
 std::vector<archived_file> service_files(const fleet& f, const std::string& image,
                                          const memory_requests& memory) {
   std::vector<archived_file> all{{"Containerfile", std::string(embedded::containerfile)}};
+  if (f.swarm.script.enabled())
+    all.push_back({"Containerfile.python", std::string(embedded::containerfile_python)});
   for (const auto& host : f.hosts) {
     const auto& name = host.name;
     if (name.size() > 50 || name.starts_with('-') || name.ends_with('-') ||
@@ -246,7 +228,7 @@ std::vector<archived_file> service_files(const fleet& f, const std::string& imag
           "'" + name +
           "' cannot name a service (accepted: up to 50 of a-z, 0-9, and - between them)");
     }
-    const auto files = files_of_host(f, host);
+    const auto files = start_files(f, host, true);
     std::string credentials;
     for (const auto& one : files) {
       all.push_back({name + '/' + one.name, one.content, 0600});
@@ -254,7 +236,7 @@ std::vector<archived_file> service_files(const fleet& f, const std::string& imag
     }
     const auto mebibytes = std::to_string(memory.mebibytes.at(name));
     all.push_back({"starling-" + name + ".service", systemd_unit(f, name, credentials, mebibytes)});
-    all.push_back({name + ".yaml", kubernetes_host(f, name, image, files, mebibytes), 0600});
+    all.push_back({name + ".yaml", fixed_host_manifests(f, name, image, files, mebibytes), 0600});
   }
   return all;
 }

@@ -61,7 +61,8 @@ const std::set<std::string>& run_file_names() {
   static const std::set<std::string> names{
       "run.json",    "model.safetensors", "held_out.json",           "rounds.csv",
       "audit.jsonl", "topology.json",     "objective.json",          "results.json",
-      "report.html", "swarm.yaml",        "swarm_model.safetensors", "prefer_swarm_model.txt"};
+      "report.html", "swarm.yaml",        "swarm_model.safetensors", "prefer_swarm_model.txt",
+      "inputs.txt"};
   return names;
 }
 

@@ -54,6 +54,8 @@ void whole_run::identify_run() {
       return part->whole_of(model);
     };
   run.checkpoint_notes["nonce"] = terms.nonce;
+  if (auto text = fingerprints_.text(); !text.empty())
+    run.checkpoint_notes[fingerprints_note] = std::move(text);
   if (wishes_.host)
     run.checkpoint_notes[actors::own_nodes_note] =
         actors::own_nodes_text(options_, wishes_.host->name);

@@ -3,6 +3,7 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/core/checkpoint/last_result.hpp"
 #include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/core/checkpoint/other_hosts.hpp"
 #include "actors/core/checkpoint/resume.hpp"
@@ -164,6 +165,11 @@ data_names whole_run::resume(actors::plug_ins& own) {
   } else if (read->round.value >= options_.rounds.max) {
     change = read->note(actors::changed_sites_note);
   }
+  if (read && change.empty()) {
+    change = compare_inputs(*read);
+    if (!change.empty() && !wishes_.restart_if_changed)
+      throw invalid_swarm("--resume", change, {run_cause::other_checkpoint});
+  }
   const bool changed = !change.empty();
   if (changed && wishes_.restart_if_changed) {
     tell(run_news::kind::warning, "a new run begins: " + change, {run_cause::began_again});
@@ -174,16 +180,35 @@ data_names whole_run::resume(actors::plug_ins& own) {
   if (!read)
     throw invalid_swarm("--resume", read.error(),
                         {changed ? run_cause::other_checkpoint : run_cause::unspecified});
-  tell(run_news::kind::warning, actors::restore_radius(options_.aggregation, &*read),
+  continue_from(*std::move(read), recorded, own);
+  return recorded;
+}
+
+void whole_run::continue_from(actors::checkpoint saved, const data_names& recorded,
+                              actors::plug_ins& own) {
+  tell(run_news::kind::warning, actors::restore_radius(options_.aggregation, &saved),
        {run_cause::ignored_setting, "aggregation.radius"});
-  if (wishes_.host && !actors::has_revised_rules(*read)) {
+  if (wishes_.host && !actors::has_revised_rules(saved)) {
     wishes_.host->shared_inputs = recorded.inputs;
     wishes_.host->shared_classes = recorded.classes;
   }
-  if (wishes_.host && options_.checkpoint.automatic) wishes_.host->notices = notices_in(*read);
-  own.resumed = std::make_shared<const actors::checkpoint>(*std::move(read));
+  if (wishes_.host && options_.checkpoint.automatic) wishes_.host->notices = notices_in(saved);
+  if (wishes_.completes_report && saved.round.value == options_.rounds.max)
+    saved.notes[actors::result_wanted_note] = "true";
+  own.resumed = std::make_shared<const actors::checkpoint>(std::move(saved));
   adopt_reader(actors::saved_reader(*own.resumed, options_.program.enabled() || own.program));
-  return recorded;
+}
+
+std::string whole_run::compare_inputs(const actors::checkpoint& saved) const {
+  const auto change =
+      fingerprints_.change_since(input_fingerprints::read(saved.note(fingerprints_note)));
+  if (!change) return {};
+  const auto text = *change + " since round " + std::to_string(saved.round.value);
+  if (saved.round.value >= options_.rounds.max) return text + ", which was the last";
+  if (!options_.script.enabled()) return {};  // the run compares the rows that it reads itself
+  tell(run_news::kind::warning, text + "; the run goes on from the model of that round",
+       {run_cause::code_warning});
+  return {};
 }
 
 void whole_run::adopt_reader(reader_version stored) {

@@ -1,5 +1,6 @@
 #include "deploy/library/state/finished_run.hpp"
 
+#include <algorithm>
 #include <system_error>
 #include <tuple>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "actors/core/plan/plug_ins.hpp"
 #include "actors/core/reports/host_presence.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
@@ -62,21 +64,60 @@ std::optional<std::string> finished_by_report(const swarm_options& options,
          std::to_string(result->rounds) + "; its report is in " + folder.string();
 }
 
+std::optional<actors::checkpoint> checkpoint_of_last_round(const swarm_options& options,
+                                                           const std::filesystem::path& file) {
+  if (options.program.enabled()) return std::nullopt;
+  auto store = checkpoint_store::of(options);
+  if (!store) return std::nullopt;
+  store->stream_states(options);
+  auto last = store->read(file);
+  if (!last || last->round.value < options.rounds.max) return std::nullopt;
+  return *std::move(last);
+}
+
+std::string over_by_checkpoint(const std::string& file, const actors::checkpoint& last) {
+  return "the run is over: " + file + " is from round " + std::to_string(last.round.value);
+}
+
+/// Whether the files that the folder's manifest lists are there. Release 0.1.0 wrote none.
+bool has_listed_files(const std::filesystem::path& folder) {
+  const auto text = read_whole(folder / actors::manifest_file);
+  if (!text) return true;
+  const auto listed = actors::parse_manifest(*text);
+  std::error_code unknown;
+  return !listed || std::ranges::all_of(run_file_names(), [&](const std::string& name) {
+    return !listed->files.contains(name) || exists(folder / name, unknown);
+  });
+}
+
 }  // namespace
 
 std::optional<std::string> finished_before(const swarm_options& options,
                                            const std::optional<std::string>& report,
                                            const std::optional<std::string>& checkpoint) {
-  if (report) {
-    if (auto finished = finished_by_report(options, *report)) return finished;
+  if (report)
+    return has_listed_files(*report) ? finished_by_report(options, *report) : std::nullopt;
+  const auto last = checkpoint ? checkpoint_of_last_round(options, *checkpoint) : std::nullopt;
+  return last ? std::optional(over_by_checkpoint(*checkpoint, *last)) : std::nullopt;
+}
+
+earlier_result find_earlier_result(const swarm_options& options, const process_files& own) {
+  std::optional<std::string> over;
+  std::string fingerprints;
+  if (!own.report.empty()) {
+    over = finished_before(options, own.report, std::nullopt);
+    const auto file = own.report / fingerprints_file;
+    if (over) fingerprints = read_report_file(file, key_of_run(options.compliance)).value_or("");
+  } else if (const auto last = checkpoint_of_last_round(options, own.resume)) {
+    over = over_by_checkpoint(own.resume.string(), *last);
+    fingerprints = last->note(fingerprints_note);
   }
-  if (!checkpoint || options.program.enabled()) return std::nullopt;
-  auto store = checkpoint_store::of(options);
-  if (!store) return std::nullopt;
-  store->stream_states(options);
-  const auto last = store->read(*checkpoint);
-  if (!last || last->round.value < options.rounds.max) return std::nullopt;
-  return "the run is over: " + *checkpoint + " is from round " + std::to_string(last->round.value);
+  if (!over) return {};
+  const auto then = input_fingerprints::read(fingerprints);
+  const auto change =
+      then.key.empty() ? std::nullopt : fingerprint_inputs(options, own).change_since(then);
+  if (!change) return {earlier_result::kind::finished, *over};
+  return {earlier_result::kind::outdated, *change + " since the last run has finished"};
 }
 
 }  // namespace starling::deploy

@@ -1,9 +1,13 @@
+#include "actors/core/plan/update_tally.hpp"
 #include "actors/core/reports/public_figures.hpp"
+#include "actors/metrics/activity_metrics_driver.hpp"
 #include "actors/metrics/checkpoint_metrics_driver.hpp"
 #include "actors/metrics/collector_driver.hpp"
 #include "actors/metrics/swarm_metrics_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/service/registry.hpp"
+#include "messages/threads/first_failure.hpp"
+#include "messages/threads/thread_driver.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {
@@ -48,6 +52,10 @@ class metrics_service final : public run_service {
 
   void finish(run_result& result) override {
     is_running_ = false;
+    sampler_ = {};
+    if (sampler_failure_.has_happened()) {
+      state_.wishes.tell(run_news::kind::problem, "the metrics of phases have stopped early");
+    }
     metrics_->ended(result);
     awaits_scrape_ = state_.wishes.metrics && result.stopped_by != stop_reason::interrupted;
   }
@@ -55,13 +63,14 @@ class metrics_service final : public run_service {
   void start(actors::run_settings& settings) override {
     is_running_ = true;
     awaits_scrape_ = state_.wishes.metrics.has_value();
-    if (!settings.virtual_time) state_.ready.run.counters->phases.clock = transports::now;
+    if (!settings.virtual_time) show_activity(state_.ready.run);
     if (settings.on_checkpoint) metrics_->show(checkpoints_);
     settings.on_round = [this, next = std::move(settings.on_round),
                          counters = state_.ready.run.counters](const round_report& r) {
       const bool hidden = state_.options.privacy.hides_test_set();
       metrics_->show_totals(*counters);
       metrics_->closed(hidden ? actors::without_local_figures(r) : r, counters->restarts.load());
+      if (activity_) activity_->close_round();
       set_ready(true);
       if (next) next(r);
     };
@@ -69,6 +78,19 @@ class metrics_service final : public run_service {
   void checkpoint_tried(bool written) override { checkpoints_->tried(written); }
 
  private:
+  void show_activity(actors::plan& run) {
+    run.counters->phases.clock = transports::now;
+    if (const auto& updates = run.counters->updates) {
+      updates->expect_scrapes(run.graph->members());
+      if (!run.presence) run.presence = std::make_shared<actors::host_presence>(run.home->hosts());
+    }
+    activity_ = std::make_shared<actors::activity_metrics>(run);
+    metrics_->show(activity_);
+    sampler_ = messages::start_thread(
+        messages::record_in(sampler_failure_),
+        [activity = activity_](const std::stop_token& stop) { activity->sample_until(stop); });
+  }
+
   void set_ready(bool ready) const {
     if (state_.wishes.metrics) metrics_->page().set_ready(ready);
   }
@@ -79,6 +101,9 @@ class metrics_service final : public run_service {
   std::shared_ptr<actors::swarm_metrics> metrics_;
   std::shared_ptr<actors::checkpoint_metrics> checkpoints_ =
       std::make_shared<actors::checkpoint_metrics>();
+  std::shared_ptr<actors::activity_metrics> activity_;
+  messages::first_failure sampler_failure_;
+  std::jthread sampler_;
 };
 
 }  // namespace

@@ -1,3 +1,4 @@
+#include "actors/core/plan/update_tally.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/metrics/host_metrics_driver.hpp"
 #include "actors/network/host_data_driver.hpp"
@@ -58,6 +59,18 @@ void prepare_restarts(run_state& state) {
   state.host = std::move(settings);
 }
 
+void tally_updates(actors::plan& run) {
+  if (run.split || run.program || !run.home) return;
+  using link = actors::update_tally::link;
+  run.counters->updates = std::make_shared<actors::update_tally>(run.home);
+  run.counters->updates->link_to = [links = run.between_hosts](std::size_t number) {
+    const auto& host = links->each[number];
+    if (!host.direct || (host.seat && host.connected == 0)) return link::indirect;
+    if (host.connected == 0) return link::closed;
+    return host.transferring != 0 ? link::transferring : link::idle;
+  };
+}
+
 class hosts_service final : public run_service {
  public:
   explicit hosts_service(run_state& state)
@@ -98,6 +111,7 @@ std::unique_ptr<run_service> join_hosts(run_state& state) {
     show_connections(state, state.ready.run);
   }
   prepare_restarts(state);
+  tally_updates(state.ready.run);
   return make_service<hosts_service>(state);
 }
 

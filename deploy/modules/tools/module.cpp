@@ -51,11 +51,11 @@ struct page_and_replicas final : run_observer {
 void register_tools(command_registry& into) {
   into.commands.add([](CLI::App& app, const auto&, int& status) {
     for (const auto add :
-         {add_node,     add_invite,     add_join,      add_ban,     add_up,       add_status,
-          add_decrypt,  add_expire,     add_standby,   add_approve, add_keygen,   add_provision,
-          add_request,  add_evidence,   add_aggregate, add_predict, add_evaluate, add_generate,
-          add_embed,    add_export,     add_describe,  add_privacy, add_sweep,    add_attack,
-          add_simulate, add_completion, add_manual})
+         {add_node,    add_invite,   add_join,      add_ban,      add_up,         add_status,
+          add_attach,  add_down,     add_slurm_job, add_decrypt,  add_expire,     add_standby,
+          add_approve, add_keygen,   add_provision, add_request,  add_evidence,   add_aggregate,
+          add_predict, add_evaluate, add_generate,  add_embed,    add_export,     add_describe,
+          add_privacy, add_sweep,    add_attack,    add_simulate, add_completion, add_manual})
       add(app, status);
   });
   into.check_hosts = [](const swarm_options& swarm) -> std::optional<config_error> {

@@ -17,7 +17,7 @@ from hosts import free_ports
 COMMANDS = [*"".join(readme_blocks("sh")).splitlines(),
             *re.findall(r"`((?:starling|python) [^`]+)`", (ROOT / "README.md").read_text("utf-8"))]
 TRIED = ("starling provision", "starling run", "starling federation demo",
-         "python -m starling.flower")
+         "python -m starling.flower", "starling up")
 # The groups `install` and `debian13` run these in a bare Debian.
 BUILDING = ["deploy/quickstart.sh --core", "tests/run.sh"]
 
@@ -59,6 +59,11 @@ class Readme(Installed):
         for run in runs:
             self.assertEqual([one["accepted"] for one in run["per_round"]], [3, 3, 3])
             self.assertLess(run["loss"], run["per_round"][0]["loss"])
+
+    def test_the_cluster_command_has_a_plan(self):
+        """The group `clusters` submits it."""
+        words = [word for word in command("starling up") if word != "--yes"]
+        self.assertIn("--ntasks=3", self.call(*words))
 
     def test_the_metrics_are_scraped(self):
         port, = free_ports(1)

@@ -222,6 +222,14 @@ void host_stream::pump() {
       transmit_(std::move(*piece));
     }
   } while (queue_.empty() && seal_next());
+  show_transfer();
+}
+
+void host_stream::show_transfer() const {
+  auto* own = peer_.counted();
+  if (own == nullptr) return;
+  const bool sends = meter_.awaits_credit_since(messages::time_point::max());
+  own->transferring = sends || announced_at_ || assembly_.has_part() ? 1 : 0;
 }
 
 void host_stream::count_sent(std::size_t bytes) const {
@@ -284,6 +292,7 @@ std::optional<frame> host_stream::take(messages::parcel piece) {
   // Earlier releases send bare chunks to any local address.
   piece.bare = piece.bare && (is_private_ || local_address_);
   auto whole = assembly_.add(std::move(piece));
+  show_transfer();
   if (whole) return *std::move(whole);
   count(peer_.totals().parcels_refused[static_cast<std::size_t>(whole.error())]);
   return std::nullopt;

@@ -53,6 +53,7 @@ class host_stream {
   }
   [[nodiscard]] bool is_near() const;
   void count_sent(std::size_t bytes) const;
+  void show_transfer() const;
   void fit_to_model();
   /// Whether more than the link holds and `allowed` bytes wait for credit.
   [[nodiscard]] bool has_backlog(std::size_t allowed = 0) const;

@@ -1,5 +1,7 @@
 #include "actors/network/host/settings/host_counters.hpp"
 
+#include "actors/core/plan/update_tally.hpp"
+
 namespace starling::actors {
 
 std::vector<host_figure> figures(const host_counters& c) {
@@ -47,6 +49,18 @@ void note_slowest_host(host_counters& counters, std::uint64_t round) {
     const auto& host = counters.each[i];
     if (host.round != round || host.update_arrived <= latest) continue;
     latest = host.update_arrived;
+    counters.slowest = i;
+  }
+}
+
+void note_lagging_host(host_counters& counters, const update_tally& updates, std::uint64_t round) {
+  const auto& hosts = updates.hosts();
+  auto furthest_behind = round;
+  for (std::size_t i = 0; i < counters.each.size(); ++i) {
+    const auto& host = counters.each[i];
+    if (hosts[i].last_missed < round || host.connected == 0 || host.round > furthest_behind)
+      continue;
+    furthest_behind = host.round;
     counters.slowest = i;
   }
 }

@@ -23,6 +23,8 @@
 
 namespace starling::actors {
 
+class update_tally;
+
 /// Totals of what passed between this process and the others, written by many actors.
 struct host_counters {
   using counter = std::atomic<std::uint64_t>;
@@ -70,6 +72,7 @@ struct host_counters {
     counter in_transit{0};      ///< Bytes that must be under way to fill the link to it.
     counter rate{0};            ///< Bytes per second to it, as measured.
     counter update_arrived{0};  ///< When its update of `round` began to arrive: steady nanoseconds.
+    counter transferring{0};    ///< 1 while a large message is under way, in either direction.
   };
   std::deque<one_host> each{};  ///< By number; empty, or filled before the hosts begin.
   /// Bytes of the largest message of a member here; kept where the plan has no dimension.
@@ -97,5 +100,7 @@ inline void count(std::atomic<std::uint64_t>& what, std::uint64_t by = 1) {
 
 /// Sets `slowest`, when this round has closed.
 void note_slowest_host(host_counters& counters, std::uint64_t round);
+/// After that: a connected host that the round has closed without is slower still.
+void note_lagging_host(host_counters& counters, const update_tally& updates, std::uint64_t round);
 
 }  // namespace starling::actors

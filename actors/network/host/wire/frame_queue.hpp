@@ -78,6 +78,7 @@ class frame_assembly {
   messages::result<std::optional<frame>, parcel_refusal> add(messages::parcel next);
   /// A new connection: what has come of a frame is forgotten.
   void restart() { taken_ = 0; }
+  [[nodiscard]] bool has_part() const { return taken_ > 0; }
 
  private:
   void make_room(std::size_t more);

@@ -198,6 +198,6 @@ def attach_trainer(trainer: Any, state: Iterable[Any], evaluate: Evaluate | None
     _check(trainer)
     client = _Client(trainer, state, evaluate, share_all)
     place = link.place() or {}
-    if place["nodes_here"] > 1:  # they would delete each other's checkpoints
+    if place["nodes"] > 1:  # they would delete each other's checkpoints, also between hosts
         trainer.args.output_dir = os.path.join(trainer.args.output_dir, f"node-{place['number']}")
     trainer.train = functools.partial(_train, trainer, trainer.train, client)

@@ -1,13 +1,13 @@
 #include "deploy/server/federation/client/confirmation_driver.hpp"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include <chrono>
 #include <cstdlib>
 #include <thread>
 
+#include "actors/system/file_lock_driver.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy::federation {
@@ -15,8 +15,8 @@ namespace starling::deploy::federation {
 namespace {
 
 bool has_server(const fs::path& folder) {
-  const actors::descriptor file(::open((folder / "serve.lock").c_str(), O_RDONLY | O_CLOEXEC));
-  return file.open() && ::flock(file.number(), LOCK_SH | LOCK_NB) != 0;
+  const auto lock = actors::file_lock::take(folder / "serve.lock", {.shared = true});
+  return !lock && lock.error().what == actors::lock_error::kind::held;
 }
 
 bool server_confirms(const fs::path& folder) {

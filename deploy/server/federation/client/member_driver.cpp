@@ -1,12 +1,12 @@
 #include "deploy/server/federation/client/member_driver.hpp"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <fstream>
 
 #include "actors/system/durable_write_driver.hpp"
+#include "actors/system/file_lock_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -52,11 +52,12 @@ void write_file(const fs::path& path, std::string_view content) {
 }
 
 actors::descriptor lock_file(const fs::path& path, bool wait) {
-  actors::descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  if (!file.open()) throw std::runtime_error(actors::why(path, "cannot be opened"));
-  if (::flock(file.number(), LOCK_EX | (wait ? 0 : LOCK_NB)) != 0)
+  auto lock = actors::file_lock::take(path, {.waits = wait, .creates_with = 0600});
+  if (!lock && lock.error().what == actors::lock_error::kind::held)
     throw std::runtime_error("another process serves " + path.parent_path().string());
-  return file;
+  if (!lock) throw std::runtime_error(lock.error().text);
+  inherit_owner(path);
+  return std::move(*lock).release();
 }
 
 std::shared_ptr<const messages::identity> key_in(const fs::path& path, bool create) {

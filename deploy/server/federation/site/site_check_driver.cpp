@@ -230,10 +230,15 @@ std::vector<site_finding> check_site(const member& self, const std::string& stud
   if (file.allows_code() &&
       list.add("python", "set policy.python to the path of an interpreter that has starling",
                [&] { return check_python(file.policy.python); })) {
+    const bool is_in_pod = std::getenv("KUBERNETES_SERVICE_HOST") != nullptr;
     list.add("isolation",
-             "install bubblewrap 0.8 or later, and allow user namespaces: sysctl "
-             "user.max_user_namespaces, and AppArmor's or the container's profile. Print a "
-             "service's unit again",
+             is_in_pod ? "the image needs bubblewrap 0.8 or later, as Containerfile.python has it. "
+                         "The pod needs hostUsers: false, and its container procMount: Unmasked "
+                         "and the type Unconfined for seccompProfile and appArmorProfile; the Pod "
+                         "Security levels baseline and restricted forbid that"
+                       : "install bubblewrap 0.8 or later, and allow user namespaces: sysctl "
+                         "user.max_user_namespaces, and AppArmor's or the container's profile. "
+                         "Print a service's unit again",
              [&] { return check_isolation(self, file); });
   }
   if (!file.policy.models.empty()) {

@@ -7,6 +7,7 @@
 #include "actors/audit/log/log_file_driver.hpp"
 #include "actors/audit/log_check.hpp"
 #include "actors/system/durable_write_driver.hpp"
+#include "actors/system/file_lock_driver.hpp"
 #include "deploy/server/federation/client/fetched_run_driver.hpp"
 #include "messages/security/stream/fresh_key_driver.hpp"
 #include "messages/text/base64.hpp"
@@ -26,10 +27,22 @@ void require_record(bool holds, const fs::path& record, const std::string& other
   }
 }
 
-actors::descriptor lock_record(const fs::path& record, int how) {
-  actors::descriptor folder(::open(record.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  while (::flock(folder.number(), how) != 0 && errno == EINTR) continue;
-  return folder;
+struct record_lock {
+  actors::descriptor folder;  ///< What release 0.4.0 locks. NFS locks it on one machine only.
+  actors::descriptor file{};
+};
+
+/// A reader does without a lock that it cannot get, as in a copy of the folder.
+record_lock lock_record(const fs::path& record, int how) {
+  record_lock held{actors::descriptor(::open(record.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC))};
+  while (::flock(held.folder.number(), how) != 0 && errno == EINTR) continue;
+  const auto file = record.parent_path() / "record.lock";
+  if (how == LOCK_EX) {
+    held.file = lock_file(file, true);
+  } else if (auto lock = actors::file_lock::take(file, {.shared = true, .waits = true})) {
+    held.file = std::move(*lock).release();
+  }
+  return held;
 }
 
 messages::result<actors::tree_heads, std::string> heads_in(const fs::path& record) {

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/fleet/cluster/cluster_run.hpp"
+
+namespace starling::deploy {
+
+/// Where a pod has the claim with the data.
+inline constexpr const char* claim_mount = "/data";
+
+struct swarm_request {
+  std::filesystem::path file;
+  std::vector<override_value> overrides{};
+  engine_kind engine = engine_kind::slurm;
+  std::string hosts{};  ///< A number, or names with commas between them; empty: as in the file.
+  std::string data{};   ///< Instead of `data.path` or `script.data`.
+  bool has_claim = false;
+  bool has_pod_template = false;
+  bool has_own_command = false;
+};
+
+struct cluster_swarm {
+  /// A swarm file with only the keys that were set, and the hosts. Their addresses are stand-ins.
+  /// The script has its bare name, and every other path is absolute.
+  std::string text;
+  swarm_options options;
+  std::filesystem::path script{};  ///< Here; empty: there is none.
+  std::vector<std::string> warnings{};
+};
+
+/// The swarm as its hosts are to run it. Where the file does not say otherwise, they wait for each
+/// other, save by themselves and agree on one model, whatever its edition.
+///
+/// Errors: those of a swarm file; what a host would reject; what cannot run on a cluster; on Slurm,
+///         an input that is not there.
+messages::result<cluster_swarm, config_error> swarm_for_cluster(const swarm_request& request);
+
+/// Such a text with these addresses, in the order of the hosts.
+messages::result<std::string, config_error> with_addresses(
+    const std::string& text, const std::vector<std::string>& addresses);
+
+/// `text` with `name` for each `{host}`.
+std::string for_host(std::string text, const std::string& name);
+
+/// How a host sees a path that the user has given on the command line.
+std::filesystem::path path_on_host(const std::filesystem::path& given, engine_kind engine);
+
+}  // namespace starling::deploy

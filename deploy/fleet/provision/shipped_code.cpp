@@ -1,0 +1,112 @@
+#include "deploy/fleet/provision/shipped_code.hpp"
+
+#include <algorithm>
+#include <set>
+#include <system_error>
+
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/config/value.hpp"
+#include "deploy/fleet/provision/host_files.hpp"
+#include "deploy/library/state/script_code.hpp"
+#include "deploy/report/run_directory.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Returns what is wrong, or nothing.
+std::string add_included(const fs::path& script, const fs::path& named, std::set<fs::path>& all) {
+  const auto below = path_below(script, named);
+  if (below.empty() || below == ".")
+    return named.string() + " is not in the folder of " + script.string();
+  std::error_code error;
+  if (is_regular_file(named, error)) {
+    all.insert(below);
+    return {};
+  }
+  for (fs::recursive_directory_iterator at(named, error), end;
+       !error && at != end && all.size() <= script_files_max; at.increment(error)) {
+    if (at->path().filename() == "__pycache__") at.disable_recursion_pending();
+    if (std::error_code unknown; at->is_regular_file(unknown))
+      all.insert(path_below(script, at->path()));
+  }
+  return error ? named.string() + ": " + error.message() : "";
+}
+
+bool is_name_of_host_file(const fs::path& name) {
+  const auto first = name.begin()->string();
+  return first == "report" || first == "checkpoint" || first == "node.log" ||
+         std::ranges::count(beside_hosts, first) > 0 ||
+         std::ranges::any_of(host_files, [&](const host_file& one) { return first == one.name; });
+}
+
+}  // namespace
+
+messages::result<std::vector<archived_file>, std::string> read_code(
+    const fs::path& script, const std::vector<std::string>& includes, const fs::path& prefix) {
+  constexpr std::size_t bytes_max = std::size_t{16} << 20U;
+  constexpr std::size_t name_max = 100;
+  if (const auto source = read_whole(script); !source) return messages::failure{source.error()};
+  auto names = code_of_script(script);
+  for (const auto& one : includes) {
+    if (auto why = add_included(script, one, names); !why.empty())
+      return messages::failure{"--include: " + why};
+  }
+  std::vector<archived_file> files;
+  std::uintmax_t bytes = 0;
+  for (const auto& name : names) {
+    const auto file = absolute(script).parent_path() / name;
+    const auto there = (prefix / name).string();
+    std::error_code unknown;
+    bytes += file_size(file, unknown);
+    if (names.size() > script_files_max || bytes > bytes_max) {
+      return messages::failure{script.string() +
+                               ": its code is too large to be sent (accepted: 2,000 files and 16 "
+                               "MiB); install it where the hosts run"};
+    }
+    if (there.size() > name_max || there.find('\n') != there.npos) {
+      return messages::failure{file.string() +
+                               " cannot be sent (accepted: a path of one line and 100 bytes)"};
+    }
+    if (is_name_of_host_file(there))
+      return messages::failure{file.string() + " would replace a file of the host; rename it"};
+    auto content = read_whole(file);
+    if (!content) return messages::failure{content.error()};
+    const bool runs = (status(file, unknown).permissions() & fs::perms::owner_exec) != fs::perms{};
+    files.push_back({there, *std::move(content), runs ? everybody_runs : everybody_reads});
+  }
+  return files;
+}
+
+messages::result<fleet, std::string> with_code(fleet f, const code_choice& chosen) {
+  const auto named = f.swarm.script.file;
+  const fs::path script = chosen.script.empty() ? named : fs::path(chosen.script);
+  const auto below =
+      script.empty() ? script : path_below(f.swarm_path, named.empty() ? script : named);
+  std::error_code missing;
+  if (chosen.script.empty() && (named.empty() || below.empty() || !exists(named, missing))) {
+    if (chosen.includes.empty()) return f;
+    return messages::failure{"--include needs --script, or a script.file beside the swarm file"};
+  }
+  if (!named.empty() && (below.empty() || !equivalent(named, script, missing))) {
+    return messages::failure{"--script: " + f.swarm_path.string() + " names " + named.string() +
+                             " in script.file; remove that key or this flag"};
+  }
+  auto code = read_code(script, chosen.includes, below.parent_path());
+  if (!code) return messages::failure{code.error()};
+  f.code = *std::move(code);
+  if (!named.empty()) return f;
+  const auto there = below.empty() ? script.filename() : below;
+  f.swarm_text += (f.swarm_text.ends_with('\n') ? "script.file: " : "\nscript.file: ") +
+                  deploy::quoted(there.string()) + '\n';
+  auto again =
+      read_swarm_text(f.swarm_text, f.swarm_path.string(), absolute(f.swarm_path).parent_path());
+  if (!again)
+    return messages::failure{"--script: set script.file in the file: " + to_string(again.error())};
+  f.swarm = std::move(again->options);
+  return f;
+}
+
+}  // namespace starling::deploy

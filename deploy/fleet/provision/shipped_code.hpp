@@ -1,0 +1,32 @@
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "deploy/fleet/fleet_file.hpp"
+#include "messages/types/result.hpp"
+
+namespace starling::deploy {
+
+/// What `--script` and `--include` name.
+struct code_choice {
+  std::string script{};
+  std::vector<std::string> includes{};  ///< Files and folders in the script's folder.
+};
+
+/// A script, what it imports from its folder, and `includes`. Names begin with `prefix`, and go on
+/// as they do from the script's folder.
+///
+/// Errors: one sentence: a file cannot be read, is outside that folder, has the name of a host's
+/// own
+///         file, or there are too many.
+messages::result<std::vector<archived_file>, std::string> read_code(
+    const std::filesystem::path& script, const std::vector<std::string>& includes,
+    const std::filesystem::path& prefix = {});
+
+/// The fleet with its `code`: that of `chosen.script`, which the swarm file then names too, or else
+/// that of `script.file` if it lies in the swarm file's folder. Errors: as above.
+messages::result<fleet, std::string> with_code(fleet f, const code_choice& chosen);
+
+}  // namespace starling::deploy

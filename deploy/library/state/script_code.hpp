@@ -1,0 +1,20 @@
+#pragma once
+
+#include <filesystem>
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace starling::deploy {
+
+/// The first part of each module that a line of Python imports, other than relatively. Any text is
+/// accepted; a string that looks like an import counts as one.
+std::set<std::string> imported_names(std::string_view source);
+
+inline constexpr std::size_t script_files_max = 2000;
+
+/// A script, and the modules and packages in its folder that it imports, directly or not. The paths
+/// begin in that folder. It stops once there are more than `script_files_max`.
+std::set<std::filesystem::path> code_of_script(const std::filesystem::path& script);
+
+}  // namespace starling::deploy

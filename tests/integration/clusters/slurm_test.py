@@ -1,0 +1,93 @@
+#!/usr/bin/python3
+"""`starling up --on slurm` on a real Slurm. Usage: engines.py slurm slurm_test.py STARLING"""
+import json
+import pathlib
+import re
+import urllib.request
+
+import runs
+from runs import until
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+RANKS = """import json, os, pathlib, numpy, starling
+seen = {name: value for name, value in os.environ.items() if name.startswith(("SLURM", "OMP_"))}
+pathlib.Path("seen.json").write_text(json.dumps(seen))
+weights = [numpy.zeros(2, "f")]
+for round in starling.attach(weights).rounds():
+    weights[0] = weights[0] + 1
+    round.submit(examples=1)
+"""
+
+
+class Slurm(runs.Runs, runs.Workplace):
+    engine = "slurm"
+
+    def setUp(self):
+        super().setUp()
+        self.flags = ["--sbatch=--nodes=3"]
+
+    def share(self, file):
+        return file
+
+    def is_clean(self, name):
+        return not self.tool("squeue", "--noheader", f"--name={name}")
+
+    def restarts(self, report):
+        return self.status(report)["hosts"][0]["restarts"]
+
+    def disturb(self, report, host):
+        """Slurm preempts a job as a whole, whichever of its nodes is needed."""
+        before = self.restarts(report)
+        self.tool("srun", "--partition=urgent", f"--nodelist=n{host + 1}", "--exclusive", "true")
+        until(lambda: self.restarts(report) > before)
+
+    def test_the_job_requeues_itself_before_its_time_limit(self):
+        rounds = ("--set", "rounds.max=70")
+        self.up_script("run", "--sbatch=--time=2", "--config", "pause=1", *rounds)
+        self.assert_whole("run", self.script_in_one_process(*rounds), 70, was_disturbed=True)
+        record = json.loads((self.folder / "run.cluster/job.json").read_text())
+        self.assertGreater(record["hosts"][0]["restarts"], 0)
+        self.assertEqual(record["crashes"], 0)
+
+    def test_a_host_that_is_killed_has_the_job_requeued(self):
+        rounds = ("--set", "rounds.max=24")
+        self.up("run", "--detach", "--set", "faults.work=500ms", *rounds)
+        self.await_round("run", 4)
+        folder = (self.folder / "run.cluster/hosts/north").resolve()
+        self.tool("sh", "-c", 'for p in $(pgrep -x starling); do '
+                  '[ "$(readlink /proc/$p/cwd)" != "$0" ] || kill -9 $p; done', folder)
+        self.call("attach", "run")
+        self.assert_whole("run", self.one_process(*rounds), 24, was_disturbed=True)
+
+    def test_hosts_share_a_machine_and_prometheus_is_told_where_they_are(self):
+        self.flags = ["--sbatch=--nodelist=n2", "--sbatch=--nodes=1"]
+        self.up("run", "--detach", "--set", "faults.work=1s", "--set", "rounds.max=1000")
+        self.await_round("run", 1)
+        groups = json.loads((self.folder / "run.targets.json").read_text())
+        self.assertEqual([one["labels"]["instance"] for one in groups], list(runs.SITES))
+        for one in groups:
+            self.assertRegex(one["targets"][0], r"^n2:\d+$")
+            with urllib.request.urlopen(f"http://{one['targets'][0]}/metrics") as page:
+                self.assertIn(b"starling_peer_connected", page.read())
+
+    def test_a_script_gets_its_resources_and_no_rank_of_srun(self):
+        self.write("code/train.py", RANKS)
+        self.up_script("run", "--cpus", "2", "--memory", "1G")
+        seen = json.loads((self.folder / "run.cluster/hosts/west/seen.json").read_text())
+        self.assertEqual((seen["SLURM_CPUS_PER_TASK"], seen["SLURM_MEM_PER_CPU"]), ("2", "512"))
+        self.assertFalse({"SLURM_NTASKS", "SLURM_PROCID", "SLURM_LOCALID"} & set(seen))
+
+    def test_the_command_of_the_readme_trains(self):
+        (self.folder / "examples").symlink_to(ROOT / "examples")
+        words = re.search(r"^starling (up .*)", (ROOT / "README.md").read_text("utf-8"), re.M)[1]
+        self.call(*words.split())
+        self.assertGreater(self.result("run")["swarm_model"]["accuracy"], 0.9)
+
+    def test_what_slurm_rejects_leaves_nothing_behind(self):
+        said = self.up("run", "--sbatch=--partition=none", status=2)
+        self.assertTrue(re.search("invalid partition", said, re.I), said)
+        self.assertFalse(list(self.folder.glob("run*")))
+
+
+if __name__ == "__main__":
+    runs.main()
