@@ -138,13 +138,13 @@ class Words(Cli):
 
     def test_wrong_words_are_refused_with_the_right_ones(self):
         for words, says in (
-                ([], "a subcommand is missing (accepted: agent, aggregate, approve, attack, "
-                     "ban, bench, completion, config, coordinator, decrypt, describe, embed, "
-                     "enroll, evaluate, evidence, expire, export, federation, generate, help, "
-                     "invite, job,"
+                ([], "a subcommand is missing (accepted: agent, aggregate, approve, attach, "
+                     "attack, ban, bench, completion, config, coordinator, decrypt, describe, "
+                     "down, embed, enroll, evaluate, evidence, expire, export, federation, "
+                     "generate, help, invite, job,"
                      " join, keygen, manual, node, predict, privacy, program, provision, "
-                     "rendezvous, report, request, ros, run, serve, simulate, site, standby,"
-                     " status, sweep, up, verify, version, worker)"),
+                     "rendezvous, report, request, ros, run, serve, simulate, site, slurm-job,"
+                     " standby, status, sweep, up, verify, version, worker)"),
                 (["frob"], "no subcommand frob (accepted: agent, "),
                 (["rendezvous"], "--listen is required"),
                 (["rendezvous", "--listen", "here"], "--listen: "),
@@ -632,6 +632,8 @@ class Documents(Cli):
                 if words[0] == "deploy/quickstart.sh":  # what it does in the end
                     words[:1 + ("--core" in words)] = "starling", "run", "examples/quickstart.yaml"
                 self.assertTrue(words[0].endswith("starling"), f"{name}: {line}")
+                if words[1] == "up":  # tests/integration/clusters submits it, to its own cluster
+                    words.remove("--yes")
                 own = words[1] == "run" and "process" not in words[2]  # whose model is its own
                 small = self.SMALL if own else ()
                 self.call(*words[1:], *small)

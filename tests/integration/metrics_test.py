@@ -164,9 +164,8 @@ class Promtool(cli_test.Cli):
         text = (self.source / "docs/reference/metrics.md").read_text("utf-8")
         share, age = re.findall(r"```promql\n(.*?)```", text, re.S)
         labels = 'instance="127.0.0.1:9464",job="starling"'
-        series = {f'starling_proposals_refused_total{{{labels},reason="outvoted"}}': "0+10x60",
-                  f'starling_proposals_refused_total{{{labels},reason="stale"}}': "0+50x60",
-                  f"starling_proposals_accepted_total{{{labels}}}": "0+30x60",
+        series = {f"starling_proposals_rejected_total{{{labels}}}": "0+10x60",
+                  f"starling_proposals_used_total{{{labels}}}": "0+30x60",
                   f"starling_checkpoint_age_seconds{{{labels}}}": "0+120x60"}
         quarter = [{"labels": "{}", "value": 0.25}]
         late = [{"labels": f"starling_checkpoint_age_seconds{{{labels}}}", "value": 4800}]

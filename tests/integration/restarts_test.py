@@ -49,7 +49,7 @@ class Restarts(runs.Workplace):
     def test_an_edited_module_is_trained_and_an_unchanged_one_is_not(self):
         self.write("code/train.py", LOOP)
         self.provision(runs.SCRIPTED, "--script", "code/train.py")
-        self.assertTrue((self.folder / "hosts/west/steps/rate.py").exists())
+        self.assertTrue((self.folder / "hosts/west/code/steps/rate.py").exists())
         self.start_hosts()
         self.assertTrue(all("the run is over" in said for said in self.start_hosts()))
         self.write("code/steps/rate.py", "RATE = 0.5\n")

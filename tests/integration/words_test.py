@@ -147,7 +147,8 @@ class Meaning(Cli):
         groups = dict(re.findall(r"^(\w.*):\n((?:  .*\n)+)", self.call("--help").stdout, re.M))
         del groups["Options"]
         self.assertNotIn("Subcommands", groups, "add a row to deploy/cli/help/command_groups.cpp")
-        self.assertCountEqual(re.findall(r"^  (\w+) ", "".join(groups.values()), re.M), commands)
+        self.assertCountEqual(re.findall(r"^  ([\w-]+) ", "".join(groups.values()), re.M),
+                              commands)
         self.assertEqual(re.findall(r"^\.SH COMMANDS: (.*)", self.call("manual").stdout, re.M),
                          [group.upper() for group in groups])
 

@@ -241,7 +241,7 @@ class node final : public participant {
   std::unique_ptr<peer_mask_stage> bucket_;  ///< Null without secure aggregation.
   /// Asynchronous rounds: the latest updates that were accepted, ascending.
   messages::lazy_vector<std::pair<messages::round_number, messages::node_id>> used_updates_;
-  /// During a vote: how far the updates are from this node's aggregate, if any came late.
+  /// During a vote: how far the updates are from this node's aggregate, descending.
   messages::lazy_vector<std::pair<double, messages::node_id>> late_distances_;
 
   static auto saved_fields(auto& self) {

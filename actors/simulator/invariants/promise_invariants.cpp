@@ -73,7 +73,8 @@ void check_secure_takeovers(const run_history& history, invariant_checks& checks
   for (const auto& event : history.events) {
     const auto* report = std::get_if<member_report>(&event.what);
     if (report == nullptr || !report->replica || history.graph->parent(report->member)) continue;
-    if (report->what != member_report::kind::closed) continue;
+    // A root also reports the round whose state it has fetched from the nodes.
+    if (report->what != member_report::kind::closed || report->accepted == 0) continue;
     const auto first = terms.emplace(report->round.value, report->replica->term).first->second;
     checks.check(invariant::no_repeated_secure_round, first == report->replica->term, [&] {
       return "two roots have summed round " + std::to_string(report->round.value);

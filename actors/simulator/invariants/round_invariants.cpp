@@ -217,7 +217,9 @@ class round_checker {
                     messages::duration at) {
     auto unusable = state.requested >= report.round ? state.non_finite : std::set<node_id>();
     // With shards, the model of a node that is not sampled does not count.
-    if (!tree() && !round_roster(history_->options).drawn(report.member, report.round)) {
+    const auto listed = options_of_new_list();
+    if (!tree() &&
+        !round_roster(listed ? *listed : history_->options).drawn(report.member, report.round)) {
       unusable.insert(report.member);
     }
     for (const auto& one : report.refused) {
@@ -238,12 +240,16 @@ class round_checker {
     });
   }
 
+  /// Samples are drawn from the nodes of the list that a host runs. None: it is the first.
+  [[nodiscard]] std::optional<swarm_options> options_of_new_list() const {
+    if (graph().nodes() == history_->options.nodes) return std::nullopt;
+    auto options = history_->options;
+    options.nodes = graph().nodes();
+    return options;
+  }
+
   [[nodiscard]] std::vector<node_id> expected_senders(node_id member, round_number round) const {
-    auto options = std::optional<swarm_options>();
-    if (graph().nodes() != history_->options.nodes) {  // the sample is of the hosts' new list
-      options = history_->options;
-      options->nodes = graph().nodes();
-    }
+    const auto options = options_of_new_list();
     const round_roster roster(options ? *options : history_->options);
     std::vector<node_id> senders;
     graph().sources(member, round, senders);

@@ -93,8 +93,8 @@ TEST_CASE("every metric has a help text and a type") {
     helped += line.rfind("# HELP starling_", 0) == 0 ? 1 : 0;
     typed += line.rfind("# TYPE starling_", 0) == 0 ? 1 : 0;
   }
-  CHECK(helped == 30);
-  CHECK(typed == 30);
+  CHECK(helped == 32);
+  CHECK(typed == 32);
 }
 
 TEST_CASE("closed rounds add up, and gauges show the last round") {

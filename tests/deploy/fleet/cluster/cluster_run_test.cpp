@@ -4,6 +4,7 @@
 
 #include "deploy/fleet/cluster/kubernetes_run.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "tests/support/places.hpp"
 
 using namespace starling;
 using namespace starling::deploy;
@@ -11,8 +12,7 @@ using namespace starling::deploy;
 namespace {
 
 std::string stored_sample() {
-  const auto tests = std::filesystem::path(__FILE__).parent_path() / "../../..";
-  return *read_whole(tests / "fuzz/seeds/cluster_run/version_1");
+  return *read_whole(support::source_folder() / "tests/fuzz/seeds/cluster_run/version_1");
 }
 
 cluster_run sample_run() {
