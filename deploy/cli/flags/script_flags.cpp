@@ -88,7 +88,7 @@ void add_script_flags(CLI::App& command, script_flags& into) {
 void add_include_flag(CLI::App& command, std::vector<std::string>& into) {
   command
       .add_option("--include", into,
-                  "Also send this file or folder, which is in the script's folder. May be repeated")
+                  "Also send this file or folder, which is in the script's folder")
       ->type_name("FILE")
       ->allow_extra_args(false);
 }

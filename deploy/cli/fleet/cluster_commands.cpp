@@ -43,6 +43,7 @@ delivery collect_run(cluster_run& run, engine& cluster, std::vector<host_progres
   run.is_delivered = true;
   write_cluster_run(run);
   cluster.remove();
+  remove(scrape_targets_file(run));
   return done;
 }
 
@@ -56,6 +57,8 @@ void show_end_of_log(const std::filesystem::path& file, const std::string& host)
 
 /// Returns the exit status.
 int explain_missing_model(const cluster_run& run, const std::vector<fleet_result>& results) {
+  if (exists(run.report() / "run.json"))
+    log_line("warning: " + run.report().string() + " still holds the model of an earlier run");
   const auto is_wrong_input = [](const auto& one) { return one.outcome.status == exit_usage; };
   auto first = std::ranges::find_if(results, is_wrong_input);
   const int status = first != results.end() ? exit_usage : exit_failed;

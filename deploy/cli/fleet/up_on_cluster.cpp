@@ -5,6 +5,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/audit/manifest/manifest.hpp"
 #include "actors/jobs/format/signed_document.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/fleet/cluster_commands.hpp"
@@ -98,6 +99,17 @@ bool has_usable_name(const fs::path& report) {
   return name.has_filename() && name.extension() != ".cluster";
 }
 
+/// People share the report's folder, and other files in it would keep it from verifying.
+void check_report_folder(const fs::path& report) {
+  if (!exists(report)) return;
+  if (!is_directory(report))
+    throw wrong_request("--report: " + report.string() + " is not a folder");
+  if (!is_empty(report) && !exists(report / actors::manifest_file)) {
+    throw wrong_request("--report: " + report.string() +
+                        " holds other files (accepted: a new or empty folder, or that of a run)");
+  }
+}
+
 struct described_run {
   cluster_run run;
   fleet hosts{};
@@ -127,6 +139,7 @@ described_run describe_run(const std::string& file, const fs::path& report,
     if (auto why = why_replaces_input(report / name, inputs); !why.empty())
       throw wrong_request("--report: " + why);
   }
+  check_report_folder(report);
   for (const auto& text : swarm.warnings) log_line("warning: " + text);
 
   constexpr std::size_t swarm_name_max = 24;
@@ -160,9 +173,19 @@ std::string plan_of(const described_run& next) {
   auto text = "The hosts get this swarm file, with their addresses and keys:\n\n" +
               next.hosts.swarm_text + '\n';
   if (!next.run.code.empty()) text += "They get the code " + shell_line(next.run.code) + "\n\n";
-  return text + engine_of(next.run)->plan(next.hosts) + "\nThe report goes to " +
-         next.run.report().string() + ", and keys, logs and the hosts' files to " +
-         next.run.folder.string() + ".\nNothing was done; --yes does it.\n";
+  text += engine_of(next.run)->plan(next.hosts);
+  if (has_cluster_run(next.run.folder)) {
+    const auto earlier = read_cluster_run(next.run.folder);
+    if (!earlier.is_delivered) {
+      text += "\nThis --report has the unfinished run " + earlier.name +
+              (earlier.fingerprint == next.run.fingerprint
+                   ? ". On the same cluster it goes on, under that name.\n"
+                   : ", with other settings or code. Only --continue goes on with it.\n");
+    }
+  }
+  return text + "\nThe report goes to " + next.run.report().string() +
+         ", and keys, logs and the hosts' files to " + next.run.folder.string() +
+         ".\nNothing was done; --yes does it.\n";
 }
 
 fs::path keep_earlier_folder(const cluster_run& earlier) {
@@ -279,7 +302,7 @@ void add_cluster_flags(CLI::App& command, cluster_flags& into) {
       ->type_name("N");
   command
       .add_option("--sbatch", into.sbatch_options,
-                  "An option for `sbatch`, as in `--sbatch=--partition=gpu`. May be repeated")
+                  "An option for `sbatch`, as in `--sbatch=--partition=gpu`")
       ->allow_extra_args(false)
       ->type_name("OPTION");
   command.add_flag("--no-metrics", into.no_metrics,
@@ -300,8 +323,6 @@ int up_on_cluster(const std::string& file, const fs::path& report, bool yes,
                   const cluster_flags& flags, const result_flags& shown) try {
   auto next = describe_run(file, report, flags);
   if (!yes) return print_text(plan_of(next));
-  if (exists(report) && !is_directory(report))
-    return refuse("--report: " + report.string() + " is not a folder");
   heed_end_signals();
   work_has_begun();
   submit_run(next, flags.despite_changes);

@@ -171,9 +171,11 @@ class swarm_adapter {
     if (text.find_first_not_of("-0123456789") != text.npos) {
       std::istringstream all(text + ',');
       for (std::string name; std::getline(all, name, ',');) {
-        if (!is_host_folder_name(name) || std::ranges::count(names, name) > 0)
+        if (std::ranges::count(names, name) > 0)
+          return flag_error("--hosts", "'" + name + "' is named twice", "different names");
+        if (!is_host_folder_name(name))
           return flag_error("--hosts", "'" + name + "' cannot name a host",
-                            "different names without a blank, a slash or a leading dot");
+                            "names without a blank, a slash or a leading dot");
         names.push_back(name);
       }
       return std::nullopt;
@@ -185,6 +187,11 @@ class swarm_adapter {
                         "1 to 1000, or names such as north,south");
     }
     if (request_.engine == engine_kind::slurm) names = names_that_match(data_pattern());
+    if (names.size() != count && !names.empty() && std::ranges::count(names, "host1") == 0) {
+      const auto found = std::to_string(names.size());
+      return flag_error("--hosts", data_pattern().string() + " matches " + found + " of them",
+                        found + ", or names such as " + names.front());
+    }
     if (names.size() != count) names.clear();
     while (names.size() < count) names.push_back("host" + std::to_string(names.size() + 1));
     return std::nullopt;

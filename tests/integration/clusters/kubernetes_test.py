@@ -14,10 +14,11 @@ import runs
 from runs import until
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
-from prometheus_test import listening_on, query, running  # noqa: E402
+from prometheus_test import query, running  # noqa: E402
 
+SERVER = "127.0.0.1:9090"  # in the cluster's own network namespace
 PROMETHEUS = ["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=series",
-              "--web.listen-address=127.0.0.1:0"]
+              f"--web.listen-address={SERVER}"]
 NUMBERS = itertools.count()
 # Each node offers the machine's few cores, which several swarms are to share.
 SMALL = "spec: {containers: [{resources: {requests: {cpu: 10m}}}]}\n"
@@ -102,8 +103,7 @@ class Kubernetes(runs.Runs, runs.Workplace):
         self.assertEqual(container["resources"]["limits"], {"memory": "600Mi"})
         self.write("prometheus.yml", DISCOVERY % (os.environ["KUBECONFIG"], self.namespace))
         with running(PROMETHEUS, self.folder, "prometheus.log"):
-            server = until(lambda: listening_on(self.folder))
-            until(lambda: {labels["instance"] for labels, _ in query(server, "starling_round > 0")}
+            until(lambda: {labels["instance"] for labels, _ in query(SERVER, "starling_round > 0")}
                   == set(runs.SITES))
 
     def test_what_the_cluster_cannot_run_is_said_at_once(self):

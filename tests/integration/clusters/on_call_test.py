@@ -106,6 +106,11 @@ class OnCall(unittest.TestCase):
         self.assertEqual(query(self.server, 'max_over_time(ALERTS{alertname!="StarlingDown", '
                                'alertstate="firing"}[20s])'), [])
 
+    def test_prometheus_accepts_the_query_of_every_panel(self):
+        self.until("Prometheus answers", lambda: query(self.server, "vector(1)"))
+        for title, expression in self.panels.items():
+            self.assertTrue(query(self.server, f"({expression}) or vector(1)"), title)
+
     def test_a_long_round_shows_who_computes_and_raises_nothing(self):
         self.check_long_round("")
 
@@ -179,7 +184,7 @@ class OnCall(unittest.TestCase):
         page = self.until("a page", lambda: (text := fetch(f"http://{self.pages[0]}/metrics"))
                           and "starling_run_unfinished" in text and text)
         self.assertEqual(subprocess.run(["promtool", "check", "metrics"], input=page,
-                                              text=True, check=False).returncode, 0)
+                                        text=True, check=False).returncode, 0)
         self.assertEqual(set(self.fleet.wait().values()), {0})
         self.until("ten seconds without hosts",
                    lambda: query(self.server, "sum(max_over_time(up[10s])) == 0"))

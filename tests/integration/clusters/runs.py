@@ -208,6 +208,10 @@ class Runs:
                          ["stopped", "stopped", "failed"])
         self.assertFalse((self.folder / "run").exists())
 
+    def test_the_report_does_not_go_among_other_files(self):
+        self.assertIn("sites holds other files", self.up("sites", status=2))
+        self.assertFalse((self.folder / "sites.cluster").exists())
+
     def test_a_script_that_raises_is_shown_and_not_retried_by_the_engine(self):
         self.write("code/steps/rate.py", "RATE = 1 / 0\n")
         self.assertIn("ZeroDivisionError", self.up_script("run", status=1))
@@ -225,7 +229,9 @@ class Runs:
         self.assertEqual(len(re.findall("running", self.call("status", "run"))), 3)
         self.call("down", "run")
         self.assertIn("without a verified model", self.call("attach", "run", status=1))
+        self.assertIn("it goes on, under that name", self.call(*self.up_words("run", *flags)))
         self.assertIn("goes on from its checkpoints", self.up("run", *flags))
+        self.assertFalse((self.folder / "run.targets.json").exists())
         self.assert_whole("run", self.one_process(*flags[2:]), 40, was_disturbed=True)
         self.assertGreater(self.result("run")["per_round"][0]["round"], reached - 1)
         self.assertIn("verified model", self.call("attach", "run"))

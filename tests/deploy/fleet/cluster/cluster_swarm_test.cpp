@@ -66,7 +66,8 @@ TEST_CASE_FIXTURE(swarm_folder,
   const auto made = adapt(own_tables, on_hosts("2"));
   REQUIRE(made);
   CHECK(made->options.hosts.list[0].name == "St_Mary");
-  CHECK(error(own_tables, on_hosts("3")).ends_with("sites/host1.csv: no such file"));
+  CHECK(error(own_tables, on_hosts("3")).find("{host}.csv matches 2 of them") != std::string::npos);
+  CHECK(error(own_tables, on_hosts("west,east")).ends_with("sites/east.csv: no such file"));
 }
 
 TEST_CASE_FIXTURE(swarm_folder, "on Kubernetes relative paths begin in the claim") {
