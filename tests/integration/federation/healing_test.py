@@ -24,19 +24,19 @@ class Healing(consortium.Consortium):
                            f"--set=strategy.local_steps={STEPS}",
                            "--set=strategy.learning_rate=0.00001")
 
-    def logged(self, site, run, pattern):
+    def numbers_in_log(self, site, run, pattern):
         logs = "".join(log.read_text() for log in self.folder.glob(f"{site}/runs/{run}*/log"))
         return [int(number) for number in re.findall(pattern, logs)]
 
     def closed(self, site, run):
         """The rounds that the site's host has evaluated. The hub hears of them later."""
-        return set(self.logged(site, run, r'"round (\d+)/\d+ +loss \d'))
+        return set(self.numbers_in_log(site, run, r'"round (\d+)/\d+ +loss \d'))
 
     def repeated(self, run):
         """Hosts go on from their checkpoints. One that has saved more takes no part in these."""
-        return {number for site in SITES for number, times
-                in collections.Counter(self.logged(site, run, r'"round (\d+)/')).items()
-                if times > 1}
+        counts = [collections.Counter(self.numbers_in_log(site, run, r'"round (\d+)/'))
+                  for site in SITES]
+        return {number for count in counts for number, times in count.items() if times > 1}
 
     def wait_for_round(self, site, run, number):
         until(lambda: max(self.closed(site, run), default=0) >= number)
