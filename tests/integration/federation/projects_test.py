@@ -12,7 +12,7 @@ ENDLESS = "--set=rounds.max=1000000"
 A_MOMENT = 1e-6  # of a day
 OF_THE_SITE = {"site.yaml", "member.json", "member.key", "member.key.pub", "ca.pem", "token",
                "metrics.token", "roster.json", "rosters.json", "roster.lock", "serve.lock",
-               "pins.json", "pending.json", "spending.json", "stewards"}
+               "record.lock", "pins.json", "pending.json", "spending.json", "stewards"}
 
 
 class Projects(consortium.Consortium):
