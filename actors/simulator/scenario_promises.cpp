@@ -48,6 +48,24 @@ bool remembers_terms(const scenario& drawn) {
                             hosts.list, [](const auto& one) { return !one.is_seat(); });
 }
 
+/// Whether each backup root is lost for good while the first root is down. One may have been the
+/// root by then, and taken the only copy of the last agreed state with it.
+bool loses_acting_root(const scenario& drawn) {
+  const auto& hosts = drawn.options.hosts;
+  const auto is_lost_as_root = [&](const std::string& name) {
+    return std::ranges::any_of(drawn.host_faults, [&](const host_fault& death) {
+      const auto covers_death = [&](const host_fault& one) {
+        const bool is_down = one.what <= host_fault::kind::leave ||
+                             (one.what >= host_fault::kind::stop && !one.changes_list());
+        return one.host == 0 && is_down && one.at <= death.at && death.at <= one.at + one.length;
+      };
+      return death.what == host_fault::kind::kill && hosts.list[death.host].name == name &&
+             std::ranges::any_of(drawn.host_faults, covers_death);
+    });
+  };
+  return !hosts.backup_roots.empty() && std::ranges::all_of(hosts.backup_roots, is_lost_as_root);
+}
+
 /// With a majority rule, every host that is not lost for good finishes if those are enough.
 std::map<std::string, messages::duration> hosts_that_return(const scenario& drawn) {
   const auto& o = drawn.options;
@@ -73,7 +91,7 @@ std::map<std::string, messages::duration> hosts_that_return(const scenario& draw
   const bool is_tree = drawn.topology == "star" || drawn.topology == "hierarchy";
   const auto is_backup = [&](const auto& name) { return back_at.contains(name); };
   const bool has_root =
-      survivors.front() ||
+      (survivors.front() && !loses_acting_root(drawn)) ||
       (std::ranges::any_of(o.hosts.backup_roots, is_backup) && remembers_terms(drawn));
   // A voter that has restarted cannot learn the term without one that is lost. The run says so.
   const bool lacks_voters =

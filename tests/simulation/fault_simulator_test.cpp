@@ -154,7 +154,7 @@ TEST_CASE("simulator: seeds with rare coincidences of faults pass") {
         26010184U, 28000909U, 28004635U, 28010159U, 29019612U, 30018052U, 31001912U, 32003787U,
         33010090U, 34000036U, 72102870U, 72103493U, 72105567U, 72106316U, 72107045U, 72200513U,
         72206903U, 72304483U, 860968U,   863807U,   870834U,   872206U,   890718U,   893670U,
-        894005U,   894723U,   903633U,   901474U,   901917U}) {
+        894005U,   894723U,   903633U,   901474U,   901917U,   910264U,   910821U}) {
     const auto report =
         actors::simulate_scenario(actors::draw_scenario(seed, deploy::small_swarm_reader()));
     CHECK_MESSAGE(report.checks.violations.empty(), seed);

@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """The time to the first round under `starling up --on`, and a round beside hosts started by hand.
 
-Usage: tests/integration/clusters/engines.py ENGINE [TOOLS] cluster.py STARLING ENGINE
+Usage: tests/integration/clusters/engines.py ENGINE [TOOLS] cluster.py STARLING ENGINE [FLAG...]
+The flags go to `up`.
 The hosts by hand run in the nodes' network namespaces, with the same swarm file, TLS and metrics.
 """
 import datetime
@@ -26,11 +27,19 @@ def call(folder, *words):
     subprocess.run(words, cwd=folder, check=True, capture_output=True)
 
 
-def up(folder, starling, engine, swarm):
+def up(folder, starling, engine, swarm, *flags):
     (folder / "swarm.yaml").write_text(swarm)
     spread = ["--sbatch=--nodes=3"] if engine == "slurm" else []
     call(folder, starling, "up", "swarm.yaml", "--on", engine, "--hosts=3", "--yes", "--report=run",
-         *spread)
+         *spread, *flags, *sys.argv[3:])
+
+
+def detached(folder, starling, swarm):
+    """Following a run calls `kubectl` every second at first, on the cores that the pods use."""
+    up(folder, starling, "kubernetes", swarm, "--detach")
+    call(folder, "kubectl", "wait", "--for=condition=complete", "--timeout=5m", "jobs", "--all")
+    call(folder, starling, "attach", "run")
+    return round_time(folder / "run")
 
 
 def time_to_first_round(folder):
@@ -66,7 +75,7 @@ def summary(figures, unit, factor=1):
 
 
 def main(starling, engine):
-    firsts, launched, manual = [], [], []
+    firsts, launched, manual, alone = [], [], [], []
     for _ in range(REPEATS):
         with tempfile.TemporaryDirectory() as name:
             folder = pathlib.Path(name)
@@ -75,10 +84,15 @@ def main(starling, engine):
             up(folder, starling, engine, SWARM % (300, 64))
             launched.append(round_time(folder / "run"))
             manual.append(by_hand(folder, starling, SWARM % (300, 64)))
+            if engine == "kubernetes":
+                alone.append(detached(folder, starling, SWARM % (300, 64)))
     print("from the last host's start to the end of round 1:", summary(firsts, "s"))
     print("a round under up:", summary(launched, "ms", 1000))
     print("a round by hand: ", summary(manual, "ms", 1000))
     print(f"ratio of the medians: {statistics.median(launched) / statistics.median(manual):.2f}")
+    if alone:
+        print("a round, detached:", summary(alone, "ms", 1000))
+        print(f"ratio of the medians: {statistics.median(alone) / statistics.median(manual):.2f}")
 
 
 if __name__ == "__main__":

@@ -457,7 +457,7 @@ std::uint64_t progress::examples_behind_figures() const {
 
 /// Too many rounds in a row that no member could combine, and the run is lost.
 void progress::check_failures(const open_round& r) {
-  if (result_.rounds == waited_in_) return;  // a secure sum fails if a host leaves it
+  if (result_.rounds == disturbed_in_) return;  // a secure sum fails if a host leaves it
   failed_in_a_row_ = r.failed > 0 && r.failed == r.reports ? failed_in_a_row_ + 1 : 0;
   if (failed_in_a_row_ < plan_->options.rounds.deadlines_missed_max) return;
   stopped_by_ = stop_reason::quorum_lost;

@@ -238,9 +238,9 @@ class progress {
   std::uint64_t saved_round_ = 0;    ///< Of the last checkpoint.
   std::uint64_t repeats_until_ = 0;  ///< As last warned of.
   bool owes_last_checkpoint_ = false;
-  bool has_fetched_ = false;
-  std::uint64_t waited_in_ = 0;   ///< The last round in which the hosts were too few.      ///< The
-                                  ///< root has taken a trained model from the nodes.
+  bool has_fetched_ = false;  ///< The root has taken a trained model from the nodes.
+  /// The last round in which the hosts were too few, or a host left a secure sum.
+  std::uint64_t disturbed_in_ = 0;
   bool models_differed_ = false;  ///< Among the nodes here, in some evaluated round.
   std::uint64_t last_evaluated_ = 0;
   mutable std::uint64_t examples_evaluated_ = 0;  ///< By the last evaluation of external members.

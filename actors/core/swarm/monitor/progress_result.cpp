@@ -172,9 +172,11 @@ void progress::decide_on_pooled(round_report& report) {
 
 void progress::hear(const host_event& event, time_point now) {
   if (event.what == host_event::kind::waiting) {
-    waited_in_ = first_open_;
+    disturbed_in_ = first_open_;
     return save_last_round();
   }
+  if (event.what == host_event::kind::lost && plan_->buckets && plan_->heals())
+    disturbed_in_ = first_open_;
   if (agreement_ && event.what != host_event::kind::root) agreement_->hear(event, now);
 }
 
