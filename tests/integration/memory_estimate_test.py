@@ -103,7 +103,7 @@ class Memory(unittest.TestCase):
             unit = (self.folder / f"out/starling-{name}.service").read_text()
             requests.append(int(re.search(r"MemoryLow=(\d+)M\n", unit)[1]))
             manifest = (self.folder / f"out/{name}.yaml").read_text()
-            self.assertIn(f"memory: {requests[-1]}Mi", manifest)
+            self.assertIn(f'memory: "{requests[-1]}Mi"', manifest)
         return requests, warnings
 
     def test_services_request_what_each_host_needs(self):

@@ -192,8 +192,8 @@ void add_up(CLI::App& program, int& status) {
   command
       ->add_option(
           "--image", a->cluster.kubernetes.image,
-          "Container image of the hosts on Kubernetes. Default: `starling:" STARLING_VERSION
-          "`, with `-python` at its end for a script")
+          "Container image of the hosts on Kubernetes. For a script, `-python` is added to the "
+          "default. Default: `starling:" STARLING_VERSION "`")
       ->type_name("NAME");
   add_cluster_flags(*command, a->cluster);
   add_include_flag(*command, a->cluster.includes);
