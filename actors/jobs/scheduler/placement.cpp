@@ -25,6 +25,12 @@ std::optional<job_number> oldest_splittable(const pool& from) {
   return oldest;
 }
 
+/// Each worker's share may end in one smaller shard, and all must stay within `job_shards_max`.
+std::uint64_t shard_size_max(std::uint64_t items, std::size_t workers) {
+  const auto parts = std::min<std::uint64_t>(large_job_parts, job_shards_max + 1 - workers);
+  return std::max(shard_items_max, (items + parts - 1) / parts);
+}
+
 session* least_loaded_for(const pool& from, const shard& part) {
   const auto has_turn_left = [&](const auto& key) { return !has_had_turn(part, key.first); };
   if (std::ranges::none_of(from.keys, has_turn_left)) return nullptr;
@@ -146,16 +152,23 @@ bool split_next_job(state& all, pool& from) {
     chosen.push_back(candidate);
     weights.push_back(-rank.negative_weight);
   }
+  const auto size_max = shard_size_max(job.record.items, chosen.size());
+  const auto shares = divide_by_weight(job.record.items, weights);
   std::vector<shard_record> shards;
+  std::vector<session*> holders;
   std::uint64_t first = 0;
-  for (const auto items : divide_by_weight(job.record.items, weights)) {
-    shards.push_back(
-        {static_cast<std::uint32_t>(shards.size()), first, items, job.record.redundancy});
-    first += items;
+  for (std::size_t i = 0; i < shares.size(); ++i) {
+    const std::vector alike((shares[i] + size_max - 1) / size_max, 1.0);
+    for (const auto items : divide_by_weight(shares[i], alike)) {
+      shards.push_back(
+          {static_cast<std::uint32_t>(shards.size()), first, items, job.record.redundancy});
+      holders.push_back(chosen[i]);
+      first += items;
+    }
   }
   set_shards(all, job, shards);
   all.emit(job_change::split{*number, std::move(shards)});
-  for (std::size_t i = 0; i < chosen.size(); ++i) assign(all, job, job.shards[i], *chosen[i]);
+  for (std::size_t i = 0; i < holders.size(); ++i) assign(all, job, job.shards[i], *holders[i]);
   return true;
 }
 

@@ -7,6 +7,10 @@
 namespace starling::actors {
 
 inline constexpr std::size_t job_shards_max = 256;
+/// Limits apply to a shard, so a shard has at most so many items, however few workers there are,
+inline constexpr std::uint64_t shard_items_max = 256;
+/// or, if that is more, this part of the job.
+inline constexpr std::uint64_t large_job_parts = 64;
 /// A shard that so many workers have lost is taken to be what kills them.
 inline constexpr std::size_t shard_losses_max = 8;
 /// All outputs of a job must fit into one response.

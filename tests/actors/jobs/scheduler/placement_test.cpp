@@ -9,13 +9,31 @@ TEST_CASE_FIXTURE(scheduler_fixture,
                   "a job is split by the weight of the workers that can take it") {
   join("large", {}, 3000);
   join("small", {}, 1000);
-  submit("job", {.items = 1000, .item_bytes = 4});
-  CHECK(head("large") == shard_id{"job", 0, 0, 750});
-  CHECK(head("small") == shard_id{"job", 1, 750, 250});
+  submit("job", {.items = 200, .item_bytes = 4});
+  CHECK(head("large") == shard_id{"job", 0, 0, 150});
+  CHECK(head("small") == shard_id{"job", 1, 150, 50});
   finish("large");
   CHECK(outcome("job") == "open");
   finish("small");
   CHECK(outcome("job") == "completed");
+}
+
+TEST_CASE_FIXTURE(scheduler_fixture,
+                  "one worker gets shards of bounded size, and a later one takes some") {
+  join("early");
+  submit("job", {.items = 3000});
+  CHECK(store.open.begin()->second.shards.size() == 12);
+  CHECK(head("early") == shard_id{"job", 0, 0, 250});
+  start("early");
+  join("late");
+  pass(1s);
+  CHECK(head("late").items == 250);
+}
+
+TEST_CASE_FIXTURE(scheduler_fixture, "a large job of uneven workers has at most 256 shards") {
+  for (unsigned i = 0; i < 230; ++i) join(std::to_string(i), {}, i % 9 == 0 ? 90'000 : 1000);
+  submit("job", {.items = 1'000'000});
+  CHECK(store.open.begin()->second.shards.size() <= 256);
 }
 
 TEST_CASE_FIXTURE(scheduler_fixture, "at most 256 workers take part in a job") {

@@ -9,9 +9,9 @@ TEST_CASE_FIXTURE(scheduler_fixture,
                   "a polling worker has its share although no request of it is open") {
   busy("large", "", 3000);
   busy("small", "", 1000);
-  submit("job", {.items = 1000});
-  CHECK(poll("large")->order.id.items == 750);
-  CHECK(poll("small")->order.id.items == 250);
+  submit("job", {.items = 200});
+  CHECK(poll("large")->order.id.items == 150);
+  CHECK(poll("small")->order.id.items == 50);
 }
 
 TEST_CASE_FIXTURE(scheduler_fixture,
