@@ -17,8 +17,8 @@ namespace starling::optimizers {
 
 /// A function of d real numbers over a box; lower is better.
 ///
-/// Stateless and pure: the same point gives the same bits, from any thread. Any point of the box
-/// has a value; NaN counts as worse than everything.
+/// Any thread may call it, and several at once. NaN and an exception count as worse than
+/// everything. A search repeats bit for bit if the same point gives the same bits.
 class objective {
  public:
   virtual ~objective() = default;
@@ -51,6 +51,13 @@ class separable {
  public:
   virtual ~separable() = default;
   [[nodiscard]] virtual double term(std::size_t coordinate, double x) const = 0;
+};
+
+/// An objective that remembers some of its values.
+class remembering {
+ public:
+  virtual ~remembering() = default;
+  [[nodiscard]] virtual std::optional<double> known_value(std::span<const double> point) const = 0;
 };
 
 /// An objective over tours: a point holds each of 0 … d-1 once, in the order of the visit.

@@ -355,6 +355,37 @@ struct training_loss {
   std::size_t examples = 0;  ///< The first so many; 0: all.
   enum bounds bounds = bounds::clamp;
 };
-using options = std::variant<none, function, tsp, training_loss>;
+/// Any program: it is started for each point, and prints the value. See docs/guides/optimizing.md.
+struct process {
+  std::vector<std::string> command;  ///< {"./simulate", "--thickness", "{thickness}"}.
+};
+using options = std::variant<none, function, tsp, training_loss, process>;
+
+/// One of the values of a categorical variable.
+struct level {
+  std::string text{};
+  bool is_number = false;  ///< `text` is a number of JSON, and the objective gets it as one.
+
+  bool operator==(const level&) const = default;
+};
+
+enum class variable_kind : unsigned char {
+  real,
+  logarithmic,  ///< Each factor of ten gets the same share of the search; `low` is above 0.
+  integer,
+  categorical,
+  fixed,  ///< It has the one level in `values`.
+};
+
+/// One input of an objective. In a point, a categorical one is the index of its level.
+struct variable {
+  std::string name{};
+  variable_kind kind = variable_kind::real;
+  double low = 0;
+  double high = 0;  ///< Included.
+  std::vector<level> values{};
+
+  bool operator==(const variable&) const = default;
+};
 
 }  // namespace starling::objective

@@ -25,11 +25,14 @@ void particle::adopt(const messages::combination& heard, messages::round_number 
   const bool alone =
       heard.heard.empty() && !heard.parameters.empty() && !(heard.parameters == known.point);
   if (alone && what_->space().contains(heard.parameters.doubles())) {
-    ++foreign_;
+    const auto* memory = dynamic_cast<const remembering*>(what_.get());
+    const auto value =
+        memory != nullptr ? memory->known_value(heard.parameters.doubles()) : std::nullopt;
+    if (!value) ++foreign_;
     messages::contribution c;
     c.sender = {std::numeric_limits<std::uint32_t>::max()};
     c.parameters = heard.parameters;
-    c.score = what_->evaluate(heard.parameters.doubles());
+    c.score = value ? *value : what_->evaluate(heard.parameters.doubles());
     others.push_back(std::move(c));
   }
   if (!others.empty()) particles_->hear(others);  // else what was heard before still holds

@@ -34,6 +34,8 @@ struct population_task {
       0;  ///< The swarm's; particle i draws from substream(seed, "particle", node, i).
   std::size_t particles = 1;  ///< Of this population.
   messages::tensor start{};   ///< A point to begin with, float64; empty: there is none.
+  /// It is the only population of its search, which remembers every value.
+  bool is_shared = false;
 
   /// Draws where particle `i` begins. The first of the swarm begins at `start`.
   void place(std::size_t i, std::span<double> point, messages::random_source& random) const {

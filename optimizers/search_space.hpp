@@ -14,6 +14,8 @@ struct search_space {
   std::vector<double> low;   ///< Shape: d.
   std::vector<double> high;  ///< Shape: d; above `low` in each coordinate.
   starling::objective::bounds policy = starling::objective::bounds::clamp;
+  /// Shape: d, or empty. How far a coordinate must move to change the value; 0: it is continuous.
+  std::vector<double> resolution{};
 
   [[nodiscard]] std::size_t dimension() const { return low.size(); }
   /// The length of its diagonal.

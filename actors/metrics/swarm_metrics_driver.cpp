@@ -109,7 +109,8 @@ struct swarm_metrics::instruments {
                                     "Elements of updates outside secure_aggregation.range.");
   Gauge& server_state = gauge("starling_server_state_bytes",
                               "The most server optimizer state that one node has held.");
-  Gauge* epsilon = nullptr;  ///< Only in a private run.
+  Gauge* epsilon = nullptr;        ///< Only in a private run.
+  std::array<Gauge*, 4> search{};  ///< Only in a shared search.
   Gauge& build_info = gauge("starling_build_info", "Always 1; the version is in the label.",
                             {{"version", STARLING_VERSION}});
 
@@ -129,6 +130,17 @@ struct swarm_metrics::instruments {
   }
   Gauge& gauge(const char* name, const char* help, const prometheus::Labels& labels = {}) {
     return add(prometheus::BuildGauge(), *registry, name, help, labels);
+  }
+  void show(const search_counts& counts) {
+    if (search[0] == nullptr) {
+      search = {
+          &gauge("starling_search_evaluations", "Calls of the objective, also before a resume."),
+          &gauge("starling_search_failed_evaluations", "Calls that failed or took too long."),
+          &gauge("starling_search_checks", "Calls that repeated a value of another host."),
+          &gauge("starling_search_budget", "The calls that the search may make; 0 for any.")};
+    }
+    const std::array values{counts.evaluations, counts.failed, counts.checks, counts.budget};
+    for (std::size_t i = 0; i < search.size(); ++i) search[i]->Set(static_cast<double>(values[i]));
   }
   Counter& phase(const char* name) {
     return counter("starling_phase_seconds_total",
@@ -195,6 +207,7 @@ void swarm_metrics::closed(const round_report& report, std::uint64_t restarts) {
     }
     to.epsilon->Set(report.epsilon);
   }
+  if (report.search) to.show(*report.search);
   to.guarantee_lost.Set(report.guarantee_lost ? 1 : 0);
   to.committed.Increment(report.committed.empty() ? 0 : 1);
   to.term.Set(static_cast<double>(report.term));

@@ -224,6 +224,8 @@ std::optional<int> run_with_present_list(run_arguments& a,
     wishes.completes_report = a.skip_finished && a.report;
     wishes.before_list_change = so_far;
     wishes.checkpoints = a.checkpoints;
+    wishes.threads = a.threads;
+    wishes.virtual_time = a.virtual_time;
     if (emits_events()) wishes.on_event = emit_event;
     if (a.signing_key) wishes.signing_key = *a.signing_key;
     if (a.json && a.json != "-") reject_outputs_over_inputs(file->options, wishes, *a.json);

@@ -13,14 +13,54 @@ namespace {
 
 constexpr unsigned latest_edition = 2;
 
+bool is_search(const swarm_options& o, swarm_use use) {
+  return use.searches || !keys_set(o, "objective.kind").empty();
+}
+
+bool is_stated(const swarm_options& o, const std::string& section) {
+  const auto& stated = o.edition.stated_sections;
+  return std::ranges::count(stated, section) + std::ranges::count(stated, "") > 0;
+}
+
+bool has_no_optimizer(const swarm_options& o, swarm_use use) {
+  return !use.own_optimizer && !is_stated(o, "strategy") && keys_set(o, "strategy.*").empty() &&
+         std::ranges::count(o.edition.stated_keys, "strategy.kind") == 0;
+}
+
+bool needs_shared_search(const swarm_options& o, swarm_use /*use*/) {
+  return o.needs_shared_search();
+}
+
+bool may_share_search(const swarm_options& o, swarm_use use) {
+  constexpr std::size_t dimension_max = 1'000;
+  constexpr std::size_t workers_max = 4'096;
+  const auto* function = std::get_if<objective::function>(&o.objective);
+  const bool is_own = use.searches || o.own.contains("objective");
+  const bool has_population = strategy::as<strategy::swarm>(o.strategy) &&
+                              !std::holds_alternative<strategy::ant_colony>(o.strategy);
+
+  return (is_own ? use.dimension <= dimension_max
+                 : function != nullptr && function->dimension <= dimension_max) &&
+         (has_population || has_no_optimizer(o, use)) && !use.own_optimizer &&
+         !o.own.contains("strategy") && !use.own_topology && !use.own_defence &&
+         o.nodes <= workers_max && o.data_name.empty() && actors::key_for_islands(o) == nullptr;
+}
+
+bool is_shared_without_optimizer(const swarm_options& o, swarm_use use) {
+  return o.has_shared_search() && has_no_optimizer(o, use);
+}
+
+bool has_budget(const swarm_options& o, swarm_use /*use*/) {
+  return o.search.evaluations > 0;
+}
+
 bool has_rounds_between_hosts(const swarm_options& o, swarm_use use) {
   return !o.hosts.list.empty() && !o.program.enabled() && !o.split.enabled() && use.has_rounds;
 }
 
 /// Agreeing shows each host's models and figures to all, which privacy and secure sums hide.
 bool may_agree_on_model(const swarm_options& o, swarm_use use) {
-  const bool searches = use.searches || !keys_set(o, "objective.kind").empty();
-  return has_rounds_between_hosts(o, use) && !searches &&
+  return has_rounds_between_hosts(o, use) && !is_search(o, use) &&
          keys_set(o, "strategy.personal").empty() && !o.privacy.enabled() &&
          !o.secure_aggregation.enabled;
 }
@@ -35,14 +75,15 @@ bool is_large_plain_star(const swarm_options& o, swarm_use use) {
     return !host.is_seat() && host.membership.empty() && host.gateway.empty();
   };
   return has_rounds_between_hosts(o, use) && o.hosts.list.size() > fully_connected_max &&
-         std::holds_alternative<topology::star>(o.topology) && !o.own.contains("topology") &&
-         !use.own_topology && o.hosts.backup_roots.empty() && o.population.move.empty() &&
-         std::ranges::all_of(o.hosts.list, is_plain);
+         (std::holds_alternative<topology::star>(o.topology) || o.has_shared_search()) &&
+         !o.own.contains("topology") && !use.own_topology && o.hosts.backup_roots.empty() &&
+         o.population.move.empty() && std::ranges::all_of(o.hosts.list, is_plain);
 }
 
 bool may_save_by_itself(const swarm_options& o, swarm_use use) {
   const auto& c = o.checkpoint;
   const bool is_sealed = !c.key.empty() || !c.passphrase.empty() || o.compliance.encrypt;
+  if (o.has_shared_search() && !c.path.empty()) return true;
   return has_rounds_between_hosts(o, use) && (is_sealed || !o.privacy.protects_members());
 }
 
@@ -53,7 +94,7 @@ bool is_large_plain_swarm(const swarm_options& o, swarm_use use) {
   };
   return has_rounds_between_hosts(o, use) && o.hosts.list.size() > fully_connected_max &&
          !o.own.contains("topology") && !use.own_topology && o.hosts.needs_majority() &&
-         o.hosts.peers_max == 0 && o.population.move.empty() &&
+         o.hosts.peers_max == 0 && o.population.move.empty() && !o.has_shared_search() &&
          std::ranges::all_of(o.hosts.list, is_plain);
 }
 
@@ -88,8 +129,8 @@ bool needs_wide_statistics(const swarm_options& o, swarm_use use) {
 }
 
 bool has_emulated_delays(const swarm_options& o, swarm_use use) {
-  return use.has_rounds && !o.program.enabled() && o.rounds.has_default_deadline() &&
-         (o.emulates_delays() || use.own_links);
+  return use.has_rounds && !o.program.enabled() && !o.has_shared_search() &&
+         o.rounds.has_default_deadline() && (o.emulates_delays() || use.own_links);
 }
 
 struct edition_entry {
@@ -103,6 +144,15 @@ struct edition_entry {
 
 /// The rows of a released edition never change.
 constexpr std::array edition_entries{
+    edition_entry{1, "objective.shared", "true", needs_shared_search,
+                  "With a program as the objective, variables, constraints, a budget or a time "
+                  "limit"},
+    edition_entry{2, "objective.shared", "true", may_share_search,
+                  "For a function of up to 1,000 dimensions, without an optimizer, rule or attack "
+                  "of the program's own, a gradient strategy, or a setting that needs islands"},
+    edition_entry{1, "strategy.kind", "cma_es", is_shared_without_optimizer,
+                  "In a shared search, if no key of `strategy` is set"},
+    edition_entry{1, "rounds.max", "1000000000", has_budget, "With `objective.evaluations`"},
     edition_entry{2, "hosts.agree_on_model", "true", may_agree_on_model,
                   "Between hosts, except in a search, or with personal layers, privacy or secure "
                   "aggregation"},
@@ -111,15 +161,16 @@ constexpr std::array edition_entries{
     edition_entry{2, "hosts.return_within", "24h", has_rounds_between_hosts, "Between hosts"},
     edition_entry{2, "hosts.continue_with", "majority", has_rounds_between_hosts, "Between hosts"},
     edition_entry{2, "checkpoint.automatic", "true", may_save_by_itself,
-                  "Between hosts; with member-level privacy only if checkpoints are sealed"},
+                  "Between hosts, and in a shared search with `checkpoint.path`; with member-level "
+                  "privacy only if checkpoints are sealed"},
     edition_entry{2, "topology.neighbours", "10", is_large_gossip,
                   "In push gossip with a fanout of up to 6 on more than 16 hosts that all have "
                   "nodes, without guests, a membership, `hosts.peers_max` or `population.move`"},
     edition_entry{2, "hosts.sparse", "true", has_few_neighbours,
                   "On such hosts, in a ring or in gossip with `topology.neighbours`"},
     edition_entry{2, "hosts.through_root", "true", is_large_plain_star,
-                  "In a star of more than 32 hosts, without backup roots, guests, gateways, a "
-                  "membership or `population.move`"},
+                  "In a star or a shared search of more than 32 hosts, without backup roots, "
+                  "guests, gateways, a membership or `population.move`"},
     edition_entry{2, "rounds.wait_for_emulation", "true", has_emulated_delays,
                   "Without `rounds.deadline`, if work or links have emulated delays"},
     edition_entry{2, "secure_aggregation.wide_statistics", "true", needs_wide_statistics,
@@ -215,6 +266,26 @@ std::vector<std::string> apply_edition(swarm_options& options, swarm_use use) {
     edition.applied.push_back({one->path, std::move(before), one->write(options).value_or("")});
   }
   return left_out;
+}
+
+swarm_use use_of_swarm(const actors::plug_ins& own) {
+  return {.searches = static_cast<bool>(own.objective),
+          .has_rounds = !own.program,
+          .own_topology = own.graph != nullptr,
+          .own_links = own.has_links,
+          .own_optimizer = own.population || own.strategies || own.learner,
+          .own_defence = own.rules || own.attack || !own.stages.empty(),
+          .dimension = own.objective ? own.objective->dimension() : 0};
+}
+
+void choose_default_optimizer(swarm_options& options, swarm_use use) {
+  std::erase_if(options.edition.applied,
+                [](const auto& one) { return one.key == "strategy.kind"; });
+  options.own.erase("strategy");
+  options.strategy = strategy::cma_es{};
+  auto effective = options;
+  apply_edition(effective, use);
+  if (!effective.has_shared_search()) options.strategy = strategy::pso{};
 }
 
 void mark_section_stated(swarm_options& options, std::string_view section) {

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/plan/plug_ins.hpp"
 #include "deploy/config/key.hpp"
 
 // An edition is a table of defaults for ordinary keys. No other code reads its number.
@@ -20,12 +21,21 @@ struct swarm_use {
   bool has_rounds = true;  ///< False for a federated program, and for nodes that only answer calls.
   bool own_topology = false;
   bool own_links = false;
+  bool own_optimizer = false;
+  bool own_defence = false;   ///< A rule, an attack or a round stage.
+  std::size_t dimension = 0;  ///< Of the program's own objective, if it has a box.
 };
 
 /// Gives the edition's values to the keys that the user has not set, and withdraws those of an
 /// earlier call that no longer suit the run. Returns "KEY: VALUE" for each entry that is left out
 /// only because a program's struct holds the default of edition 1.
 std::vector<std::string> apply_edition(swarm_options& options, swarm_use use = {});
+
+swarm_use use_of_swarm(const actors::plug_ins& own);
+
+/// For a program that minimises and names no optimizer: CMA-ES in a shared search, and otherwise a
+/// particle swarm.
+void choose_default_optimizer(swarm_options& options, swarm_use use);
 
 /// Records that a program has replaced a section with a struct of its own.
 void mark_section_stated(swarm_options& options, std::string_view section);

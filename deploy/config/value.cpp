@@ -225,6 +225,24 @@ value<std::chrono::microseconds> duration(std::chrono::microseconds smallest) {
       [](const std::chrono::microseconds& x) { return print_quantity(x.count(), durations()); }};
 }
 
+value<std::vector<std::string>> command_words() {
+  auto how = list(text(4'096, true), 1, 1'000);
+  how.type = "list of paths";  // each machine's own
+  how.read = [read = how.read](const node& from, const std::filesystem::path& folder,
+                               std::vector<std::string>& into) {
+    auto wrong = read(from, folder, into);
+    for (auto& word : into) {
+      std::error_code none;
+      const auto file = folder / word;
+      if (!word.empty() && std::filesystem::is_regular_file(file, none)) {
+        word = std::filesystem::absolute(file, none).lexically_normal().string();
+      }
+    }
+    return wrong;
+  };
+  return how;
+}
+
 value<std::uint64_t> rate() {
   return {
       "rate", "from 0bit/s",

@@ -73,6 +73,8 @@ value<std::string> text(std::size_t length_max, bool may_be_empty);
 value<std::filesystem::path> path(bool may_be_empty = false);
 value<std::chrono::microseconds> duration(std::chrono::microseconds smallest);
 value<std::uint64_t> rate();
+/// A program and its arguments. A word that names a file beside the swarm file becomes its path.
+value<std::vector<std::string>> command_words();
 
 template <class T>
 value<T> whole(std::uint64_t smallest, std::uint64_t largest) {

@@ -40,7 +40,7 @@ bool is_known(messages::refusal x) {
   return static_cast<std::size_t>(x) < messages::refusal_kinds;
 }
 bool is_known(stop_reason x) {
-  return x <= stop_reason::no_agreement;
+  return x <= last_stop_reason;
 }
 bool is_known(reader_version x) {
   return x <= latest_reader;
@@ -75,6 +75,11 @@ class field_writer {
     put(x.bytes().size(), [&x](auto& out) { messages::write(out, x); });
   }
   void write(const std::shared_ptr<const optimizers::onnx_file>& /*stays here*/) { write_nil(); }
+  void write(const optimizers::journal& /*stays here*/) { write_nil(); }
+  void write(const std::vector<objective::variable>& /*stay with the journal*/) { write_nil(); }
+  void write(const optimizers::variable_value& x) {
+    std::visit([this](const auto& value) { write_variable(value); }, x);
+  }
   template <class T>
   void write(const std::shared_ptr<const T>& x) {
     x ? write(*x) : write_nil();
@@ -111,6 +116,11 @@ class field_writer {
   }
 
  private:
+  /// A real number stays one, also if it is whole.
+  void write_variable(double x) {
+    put(0, [x](auto& out) { out.real(x); });
+  }
+  void write_variable(const auto& x) { write(x); }
   void write_nil() {
     put(0, [](auto& out) { out.nil(); });
   }
@@ -151,6 +161,17 @@ class field_reader {
   void read(run_cause& x) { x = run_cause_named(in_.text()); }
   void read(std::string& x) { x = in_.text(); }
   void read(std::shared_ptr<const optimizers::onnx_file>& /*stays there*/) { in_.skip(); }
+  void read(optimizers::journal& /*stays there*/) { in_.skip(); }
+  void read(std::vector<objective::variable>& /*stay there*/) { in_.skip(); }
+  void read(optimizers::variable_value& x) {
+    const auto kind = in_.peek();
+    if (kind == msgpack_kind::text)
+      x = next<std::string>();
+    else if (kind == msgpack_kind::unsigned_number || kind == msgpack_kind::signed_number)
+      x = next<std::int64_t>();
+    else
+      x = next<double>();
+  }
   template <class T>
   void read(std::shared_ptr<const T>& x) {
     x = skips_nil() ? nullptr : std::make_shared<const T>(next<T>());

@@ -36,7 +36,7 @@ STARLING_FIELDS(round_report, round, loss, accuracy, loss_min, loss_max, accurac
                 loss_median, diversity, positions, evaluations, train_loss, accepted, refused,
                 counted, failed, guarantee_lost, committed, term, live_nodes, seconds, bytes,
                 metrics, epsilon, seeded_noise, live_elsewhere, bytes_encoded, hosts, reinforcement,
-                run_id, verdicts, used, silent, examples, slowest_host)
+                run_id, verdicts, used, silent, examples, slowest_host, search)
 STARLING_FIELDS(run_result, name, seed, nodes, rounds, stopped_by, detail, best_round, loss,
                 accuracy, accuracy_min, backdoor_success, held_out, metrics, samples, seconds,
                 virtual_seconds, samples_per_second, bytes_sent, restarts, peak_rss_bytes,
@@ -44,7 +44,14 @@ STARLING_FIELDS(run_result, name, seed, nodes, rounds, stopped_by, detail, best_
                 audit_left_out, guarantee_lost_in, reputation, model, between_hosts, claims_checked,
                 personal, agents, host, groups, bytes_encoded, privacy, secure_aggregation, program,
                 reinforcement, replay, run_id, warnings, rule, model_scope, agreed, sites,
-                diagnosis, verdicts_by_peer, examples, causes, failure, swarm_model, sums, stages)
+                diagnosis, verdicts_by_peer, examples, causes, failure, swarm_model, sums, stages,
+                search)
+STARLING_FIELDS(search_counts, evaluations, failed, checks, budget)
+STARLING_FIELDS(search_outcome, counts, point, constraints, is_feasible, best_evaluation,
+                improvements, journal, variables, constraint_names)
+STARLING_FIELDS(search_outcome::coordinate, name, value, range)
+STARLING_FIELDS(search_outcome::constraint, name, value)
+STARLING_FIELDS(search_outcome::improvement, evaluation, value)
 STARLING_FIELDS(stage_summary, node, pipeline, part, first_block, blocks, parameters, micro_batches,
                 rounds_skipped, busy_seconds, idle_seconds, part_hash)
 STARLING_FIELDS(summed_array, shape, values)

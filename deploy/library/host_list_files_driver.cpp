@@ -30,6 +30,7 @@ bool has_same_shape(std::vector<actors::listed_host> a, std::vector<actors::list
 
 /// The setting that is bound to the numbers of the nodes, or to how many there are.
 const char* fixes_nodes(const swarm_options& o) {
+  if (o.has_shared_search()) return nullptr;
   if (o.secure_aggregation.enabled) return "secure_aggregation.enabled";
   if (o.privacy.enabled()) return "privacy";
   if (!o.radio.agents.empty()) return "radio.agents";

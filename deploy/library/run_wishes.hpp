@@ -123,6 +123,9 @@ struct run_wishes {
   std::shared_ptr<const run_result> before_list_change{};
   /// A `resume` from the last round writes the report from the checkpoint, and is no error.
   bool completes_report = false;
+  /// As `run_settings` will have them. In one process they decide the workers of a shared search.
+  std::size_t threads = 0;
+  bool virtual_time = false;
 
   /// To `on_news`; without it, warnings go to stderr. An empty text is no news.
   void tell(run_news::kind what, const std::string& text, attribution why = {}) const;

@@ -57,6 +57,30 @@ training swarm::minimise(objective_choice what, optimizer_choice how) const {
   return make(std::move(options), std::move(own));
 }
 
+training swarm::minimise(objective_choice what) const {
+  auto options = options_;
+  auto own = own_;
+  choose(std::move(what), options, "objective", options.objective, own.objective);
+  if (!options.needs_shared_search() || !strategy::as<strategy::swarm>(options.strategy))
+    deploy::choose_default_optimizer(options, deploy::use_of_swarm(own));
+  return make(std::move(options), std::move(own));
+}
+
+training swarm::minimise(search_problem problem) const {
+  auto with_variables = *this;
+  with_variables.options_.search.variables = std::move(problem.variables);
+  with_variables.options_.search.constraints = std::move(problem.constraints);
+  return with_variables.minimise(optimizers::black_box_of(std::move(problem.function)));
+}
+
+training swarm::minimise(search_problem problem, optimizer_choice how) const {
+  auto with_variables = *this;
+  with_variables.options_.search.variables = std::move(problem.variables);
+  with_variables.options_.search.constraints = std::move(problem.constraints);
+  return with_variables.minimise(optimizers::black_box_of(std::move(problem.function)),
+                                 std::move(how));
+}
+
 training swarm::learn(environment_choice where, strategy::options how) const {
   auto options = options_;
   auto own = own_;
@@ -360,6 +384,7 @@ swarm swarm_builder::build() const {
   for (const auto* section : {"model", "strategy", "data", "objective"}) options.own.erase(section);
   options.strategy = strategy::sgd{};
   options.objective = objective::none{};
+  options.search = {};
   options.own.erase("environment");
   options.environment = environment::none{};
   const auto own = deploy::plug_ins_for(options, own_);

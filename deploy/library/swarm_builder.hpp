@@ -10,6 +10,7 @@
 #include "actors/core/plan/plug_ins.hpp"
 #include "actors/core/plan/swarm_options.hpp"
 #include "deploy/library/training.hpp"
+#include "optimizers/black_box.hpp"
 
 namespace starling {
 
@@ -25,6 +26,13 @@ using environment_choice = std::variant<environment::options, optimizers::enviro
 struct external_trainers {
   optimizers::strategy_factory make;  ///< Makes an `optimizers::external_member` for each node.
   messages::tensor initial;
+};
+
+/// A function of named variables. It may throw, and several threads call it at once.
+struct search_problem {
+  std::vector<objective::variable> variables;
+  optimizers::black_box_function function;
+  std::vector<std::string> constraints{};  ///< The names of its further outputs.
 };
 
 /// Nodes, topology, rule and links that a training can run on, any number of times.
@@ -53,8 +61,12 @@ class swarm {
   /// Looks for the least value of an objective, by the library's name for it or of one's own:
   /// `objective::function{"rastrigin", 10}` or `std::make_shared<my_objective>()`,
   /// `strategy::pso{}` or a population_factory.
-  [[nodiscard]] training minimise(objective_choice what,
-                                  optimizer_choice how = strategy::pso{}) const;
+  [[nodiscard]] training minimise(objective_choice what, optimizer_choice how) const;
+  /// With the edition's optimizer: a particle swarm in edition 1, and CMA-ES in a shared search.
+  [[nodiscard]] training minimise(objective_choice what) const;
+  /// A shared search, with CMA-ES unless the options name another swarm optimizer.
+  [[nodiscard]] training minimise(search_problem problem) const;
+  [[nodiscard]] training minimise(search_problem problem, optimizer_choice how) const;
 
   /// Learns a policy from reward, in `environment::cart_pole{}`, for example, or in the
   /// environments that a factory makes.

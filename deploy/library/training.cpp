@@ -7,6 +7,19 @@ namespace starling {
 
 training& training::max_rounds(std::uint64_t rounds) & {
   options_.rounds.max = rounds;
+  options_.edition.stated_keys.emplace_back("rounds.max");
+  return *this;
+}
+training& training::max_evaluations(std::uint64_t calls) & {
+  options_.search.evaluations = calls;
+  return *this;
+}
+training& training::target(double value) & {
+  options_.search.target = value;
+  return *this;
+}
+training& training::time_limit(std::chrono::microseconds limit) & {
+  options_.search.time_limit = limit;
   return *this;
 }
 training& training::until_loss_below(double loss) & {
@@ -140,6 +153,15 @@ training::~training() = default;
 training training::max_rounds(std::uint64_t rounds) && {
   return std::move(max_rounds(rounds));
 }
+training training::max_evaluations(std::uint64_t calls) && {
+  return std::move(max_evaluations(calls));
+}
+training training::target(double value) && {
+  return std::move(target(value));
+}
+training training::time_limit(std::chrono::microseconds limit) && {
+  return std::move(time_limit(limit));
+}
 training training::until_loss_below(double loss) && {
   return std::move(until_loss_below(loss));
 }
@@ -219,6 +241,8 @@ run_result training::run() {
 
 run_result training::execute(const std::function<void(const deploy::whole_run&)>& on_ready) {
   wishes_.interrupt = settings_.interrupt;
+  wishes_.threads = settings_.threads;
+  wishes_.virtual_time = settings_.virtual_time;
   if (wishes_.host) wishes_.host->said = said_;
   deploy::whole_run all(options_, own_, wishes_);
   control_->attach(all.ready().run.live);

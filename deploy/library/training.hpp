@@ -50,6 +50,13 @@ class training {
   ~training();
 
   training& max_rounds(std::uint64_t rounds) &;
+  /// The budget of a search, which makes it a shared one. Only a `max_rounds` then limits the
+  /// rounds.
+  training& max_evaluations(std::uint64_t calls) &;
+  /// Ends a search at this value or below.
+  training& target(double value) &;
+  /// Of each call of the objective, which makes the search a shared one.
+  training& time_limit(std::chrono::microseconds limit) &;
   training& until_loss_below(double loss) &;
   training& until_accuracy(double accuracy) &;
   /// Ends reinforcement learning when the mean return of an evaluation reaches this.
@@ -108,6 +115,9 @@ class training {
   training& pace_checkpoints(checkpoint_pace pace) &;
 
   training max_rounds(std::uint64_t rounds) &&;
+  training max_evaluations(std::uint64_t calls) &&;
+  training target(double value) &&;
+  training time_limit(std::chrono::microseconds limit) &&;
   training until_loss_below(double loss) &&;
   training until_accuracy(double accuracy) &&;
   training until_return(double mean_return) &&;

@@ -117,13 +117,6 @@ bool searches(const swarm_options& options, const actors::plug_ins& own) {
          (!own.strategies && !std::holds_alternative<objective::none>(options.objective));
 }
 
-swarm_use use_of_swarm(const actors::plug_ins& own) {
-  return {.searches = static_cast<bool>(own.objective),
-          .has_rounds = !own.program,
-          .own_topology = own.graph != nullptr,
-          .own_links = own.has_links};
-}
-
 swarm_options with_edition(swarm_options options, const actors::plug_ins& own) {
   apply_edition(options, use_of_swarm(own));
   return options;
@@ -193,6 +186,8 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
       prepare_program(std::move(own));
     } else if (options_.split.enabled()) {
       prepare_split(std::move(own));
+    } else if (options_.has_shared_search()) {
+      prepare_search(std::move(own));
     } else {
       prepare_training(std::move(own));
     }
@@ -305,7 +300,8 @@ void whole_run::describe(const actors::plug_ins& own) {
     if (!bytes) throw invalid_swarm("model.embedder", bytes.error());
     input_.beside_model[optimizers::embedder_file_name] = *std::move(bytes);
   }
-  if (ready_.run.objective) input_.objective = record(*ready_.run.objective);
+  // Drawing a function takes thousands of calls, which the program's own may not afford.
+  if (ready_.run.objective) input_.objective = record(*ready_.run.objective, !own.objective);
 }
 
 void whole_run::review_training(actors::run_settings& settings) {

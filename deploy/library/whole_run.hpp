@@ -81,6 +81,7 @@ class whole_run {
   void prepare_training(actors::plug_ins own);
   void prepare_program(actors::plug_ins own);
   void prepare_split(actors::plug_ins own);
+  void prepare_search(actors::plug_ins own);
   /// Rejects what the way of running rules out, and warns of what has no effect.
   void review_training(actors::run_settings& settings);
   void announce_compliance();

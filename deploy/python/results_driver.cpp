@@ -11,6 +11,7 @@
 #include "deploy/report/members/stages.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/run_json.hpp"
+#include "deploy/report/search/search_json.hpp"
 
 namespace starling::python {
 
@@ -31,6 +32,10 @@ object dict_of(const round_report& r) {
   out.set("bytes", r.bytes);
   if (!std::isnan(r.epsilon)) out.set("epsilon", r.epsilon);
   if (r.seeded_noise) out.set("seeded_noise", true);
+  if (r.search) {
+    out.set("evaluations", r.search->evaluations);
+    out.set("failed_evaluations", r.search->failed);
+  }
   for (const auto& [name, value] : r.metrics) out.set(name, value);
   return out;
 }
@@ -49,7 +54,37 @@ object dict_of_sums(const secure_aggregation_summary& sums) {
   return out;
 }
 
+/// The numbers of each call in one row: its status, seconds, outputs and point.
+object table_of(const search_outcome& found) {
+  std::vector<double> rows;
+  const auto outputs = 1 + found.constraint_names.size();
+  for (const auto& entry : found.journal) {
+    rows.push_back(static_cast<double>(entry->result.status));
+    rows.push_back(entry->result.seconds.value());
+    for (std::size_t i = 0; i < outputs; ++i)
+      rows.push_back(entry->has_value() ? entry->result.outputs[i].value() : NAN);
+    rows.insert(rows.end(), entry->point.doubles().begin(), entry->point.doubles().end());
+  }
+  auto levels = object::dict();
+  for (const auto& one : found.variables) {
+    std::vector<object> values;
+    for (std::size_t i = 0; i < one.values.size(); ++i)
+      values.push_back(object_of(optimizers::value_of(one, static_cast<double>(i))));
+    levels.set(one.name, tuple_of(one.kind == objective::variable_kind::integer, values));
+  }
+  return tuple_of(array_of(std::span<const double>(rows),
+                           {found.journal.size(), 2 + outputs + found.variables.size()}),
+                  found.constraint_names, levels);
+}
+
 }  // namespace
+
+object object_of(const optimizers::variable_value& value) {
+  if (const auto* whole = std::get_if<std::int64_t>(&value))
+    return object::steal(PyLong_FromLongLong(*whole));
+  const auto* number = std::get_if<double>(&value);
+  return number != nullptr ? to_python(*number) : to_python(std::get<std::string>(value));
+}
 
 object dict_of(const run_result& r) {
   auto out = object::dict();
@@ -91,7 +126,8 @@ object dict_of(const run_result& r) {
     out.set("program", object::import("json").attribute("loads")(deploy::to_json(r)).at("program"));
   }
   for (const auto& member : {deploy::sites_member(r.sites), deploy::personal_member(r.personal),
-                             deploy::sums_member(r.sums), deploy::stages_member(r.stages)}) {
+                             deploy::sums_member(r.sums), deploy::stages_member(r.stages),
+                             deploy::search_member(r.search.get())}) {
     if (!member.empty())
       out.attribute("update")(
           object::import("json").attribute("loads")('{' + member.substr(1) + '}'));
@@ -99,6 +135,7 @@ object dict_of(const run_result& r) {
   std::vector<object> personal;
   for (const auto& one : r.personal) personal.push_back(view_of(one.model));
   if (!personal.empty()) out.set("personal_models", personal);
+  if (r.search && !r.search->journal.empty()) out.set("journal", table_of(*r.search));
   out.set("run_id", r.run_id);
   out.set("rule", r.rule);
   out.set("samples", r.samples);

@@ -23,6 +23,7 @@
 #include "deploy/report/page/topology_drawing.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/reinforcement/reinforcement_figures.hpp"
+#include "deploy/report/search/best_point.hpp"
 #include "deploy/report/tiles.hpp"
 
 namespace starling::deploy {
@@ -40,7 +41,7 @@ std::string facts(const report_input& input) {
   };
   fact("Host", r.host);
   fact("Seed", std::to_string(r.seed));
-  fact("Nodes", grouped(r.nodes));
+  fact(r.search ? "Workers" : "Nodes", grouped(r.nodes));
   if (!r.adversaries.empty()) fact("Adversaries", grouped(r.adversaries.size()));
   try {
     const YAML::Node root = YAML::Load(input.configuration);
@@ -55,12 +56,16 @@ std::string facts(const report_input& input) {
     if (found && input.objective) {
       fact("Objective", input.objective->name);
     } else if (found) {
-      fact("Objective", word("objective", "kind"));
+      const auto kind = word("objective", "kind");
+      fact("Objective", input.has_earlier_layout ? kind
+                        : kind == "function"     ? word("objective", "name")
+                        : kind == "none"         ? ""
+                                                 : kind);
     }
     if (const auto named = word("environment", "kind"); r.reinforcement && named != "none") {
       fact("Environment", named == "gymnasium" ? word("environment", "id") : named);
     }
-    fact("Topology", word("topology", "kind"));
+    if (!r.search) fact("Topology", word("topology", "kind"));
     if (learned) fact("Model", word("model", "kind"));
     fact("Strategy", word("strategy", "kind"));
     if (learned) fact("Data", word("data", "kind"));
@@ -125,6 +130,23 @@ std::string topology_figure(const report_input& input) {
     out += draw_legend(entries);
   }
   return out + drawing.svg + "</figure>";
+}
+
+/// The configuration of a search, without the sections that only a training uses.
+std::string shown_configuration(const report_input& input) {
+  const auto& text = input.configuration;
+  if (!looked_for_least(input) || input.result.held_out || input.has_earlier_layout) return text;
+  const std::set<std::string_view> unused{"model:", "data:", "environment:"};
+  std::string kept;
+  bool is_unused = false;
+  for (std::size_t start = 0; start < text.size();) {
+    const auto end = std::min(text.find('\n', start), text.size());
+    const auto line = std::string_view(text).substr(start, end - start);
+    if (!line.starts_with(' ')) is_unused = unused.contains(line);
+    if (!is_unused) kept.append(line) += '\n';
+    start = end + 1;
+  }
+  return kept;
 }
 
 std::string configuration_block(const std::string& text) {
@@ -195,6 +217,10 @@ std::string footer(const report_input& input) {
       "<footer>Beside this page: <code>run.json</code>, <code>rounds.csv</code>, "
       "<code>audit.jsonl</code>, <code>swarm.yaml</code>, "
       "<code>topology.json</code>, ";
+  if (const auto& found = input.result.search)
+    return out + (found->best_evaluation > 0
+                      ? "<code>evaluations.csv</code>.</footer>"
+                      : "and the coordinator's <code>evaluations.csv</code>.</footer>");
   out += looked_for_least(input) ? "<code>objective.json</code>"
          : !input.result.stages.empty() && input.result.model.empty()
              ? "<code>part-N.safetensors</code>"
@@ -227,12 +253,18 @@ std::string html_curves(const report_input& input, std::span<const report_input>
 }
 
 std::string html_report(const report_input& input, std::span<const report_input> others) {
-  return page_around(input, header(input) + "\n" + tiles(input) + "\n<div class=\"plots\">\n" +
-                                compared(input, others) + figures_of(input) +
-                                refusals_figure(input.result) + peers_of(input.result) +
-                                audit_figure(input.result) + topology_figure(input) +
-                                bytes_figure(input.result) + durations_of(input) + "\n</div>\n" +
-                                configuration_block(input.configuration) + "\n" + footer(input));
+  const run_result& r = input.result;
+  const bool is_tour = input.objective && !input.objective->cities.empty();
+  const auto point = is_tour || input.has_earlier_layout ? "" : best_point_figure(r);
+  const auto figures =
+      r.search ? improvements_figure(*r.search) + (r.refused_by_peer.empty() ? "" : audit_figure(r))
+               : figures_of(input) + refusals_figure(r) + peers_of(r) +
+                     audit_figure(r, !input.has_earlier_layout) + topology_figure(input) +
+                     bytes_figure(r) + durations_of(input);
+  return page_around(input, header(input) + "\n" + point + tiles(input) +
+                                "\n<div class=\"plots\">\n" + compared(input, others) + figures +
+                                "\n</div>\n" + configuration_block(shown_configuration(input)) +
+                                "\n" + footer(input));
 }
 
 }  // namespace starling::deploy

@@ -9,6 +9,7 @@
 
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
+#include "deploy/report/search/best_point.hpp"
 
 namespace starling::deploy {
 
@@ -78,7 +79,16 @@ std::string figures(const round_report& r) {
          "  " + ascii(measure::count, rate) + " evaluations/s";
 }
 
+std::vector<std::string> search_figures(const round_report& r, std::uint64_t rounds_max) {
+  const bool counts_rounds = r.search->budget == 0 && rounds_max > 0;
+  return {
+      "evaluations " + evaluations_text(*r.search), "best " + ascii(measure::real, r.loss),
+      "round " + std::to_string(r.round) + (counts_rounds ? "/" + std::to_string(rounds_max) : ""),
+      "workers " + std::to_string(r.live_nodes)};
+}
+
 std::string plain_line(const round_report& r, std::uint64_t rounds_max) {
+  if (r.search) return fitted(search_figures(r, rounds_max), SIZE_MAX) + '\n';
   std::string out = "round " + std::to_string(r.round);
   if (rounds_max > 0) out += "/" + std::to_string(rounds_max);
   const auto if_any = [](const char* label, std::uint64_t n) {
@@ -115,9 +125,10 @@ void progress::on_round(const round_report& report, std::uint64_t rounds_max) {
   } else if (std::isfinite(report.seconds)) {
     seconds_ += report.seconds;
   }
-  const bool last = report.round == rounds_max;
+  const bool last = report.round == rounds_max ||
+                    (report.search && report.search->evaluations == report.search->budget);
   evaluations_ += report.evaluations;
-  if (of_particles(report)) add_row(report, rounds_max);
+  if (of_particles(report) && !report.search) add_row(report, rounds_max);
   if (options_.elapsed && drawn_at_ >= 0 && !last && seconds_ - drawn_at_ < redraw_seconds_min) {
     return;
   }
@@ -190,11 +201,14 @@ std::string progress::bar_line(const round_report& report, std::uint64_t rounds_
                                std::size_t room) const {
   constexpr std::size_t cells_max = 20;
   constexpr std::size_t room_min = 30;  // for any bar at all
-  const auto all = figures(report, rounds_max);
+  const auto all = report.search ? search_figures(report, rounds_max) : figures(report, rounds_max);
   if (rounds_max == 0 || room < room_min) return fitted(all, room);
   const bool wide = columns_of(fitted(all, room)) + cells_max + 1 <= room;
   const std::size_t cells = wide ? cells_max : cells_max / 2;
-  const double share = static_cast<double>(report.round) / static_cast<double>(rounds_max);
+  double share = static_cast<double>(report.round) / static_cast<double>(rounds_max);
+  if (const auto& counts = report.search; counts && counts->budget > 0)
+    share = std::max(
+        share, static_cast<double>(counts->evaluations) / static_cast<double>(counts->budget));
   return progress_bar(share, cells) + ' ' + fitted(all, room - cells - 1);
 }
 

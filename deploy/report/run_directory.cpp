@@ -11,6 +11,7 @@
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/rounds_csv.hpp"
 #include "deploy/report/run_json.hpp"
+#include "deploy/report/search/search_json.hpp"
 #include "deploy/report/verify_run.hpp"
 #include "messages/security/files/encrypted_input.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
@@ -106,6 +107,8 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
     visit(name, optimizers::to_safetensors(one.model.values(), input.layout, input.inputs));
   }
   for (const auto& [name, content] : input.beside_model) visit(name, content);
+  if (const auto& found = input.result.search; found && !found->journal.empty())
+    visit("evaluations.csv", evaluations_csv(*found));
   visit("rounds.csv", rounds_csv(input.result));
   visit("audit.jsonl", audit_lines(input.result));
   if (!input.configuration.empty()) visit("swarm.yaml", input.configuration);

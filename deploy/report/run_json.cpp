@@ -14,6 +14,7 @@
 #include "deploy/report/members/stages.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/reinforcement/reinforcement_json.hpp"
+#include "deploy/report/search/search_json.hpp"
 
 namespace starling::deploy {
 
@@ -224,7 +225,7 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
   std::string name;
   in.require("stopped_by");
   in.read("stopped_by", name);
-  for (unsigned char i = 0; i <= static_cast<unsigned char>(stop_reason::no_agreement); ++i) {
+  for (unsigned char i = 0; i <= static_cast<unsigned char>(last_stop_reason); ++i) {
     if (name != to_string(static_cast<stop_reason>(i))) continue;
     out = static_cast<stop_reason>(i);
     return;
@@ -232,7 +233,8 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
   in.complain(
       "stopped_by",
       "one of rounds_done, loss_reached, interrupted, quorum_lost, node_failed, hosts_gone, "
-      "no_improvement, banned, privacy_budget, program_stopped, nothing_trained, no_agreement");
+      "no_improvement, banned, privacy_budget, program_stopped, nothing_trained, no_agreement, "
+      "evaluations_done, evaluations_failed, nothing_found");
 }
 
 void read_adversaries(object_reader& in, std::vector<node_id>& out) {
@@ -359,7 +361,8 @@ std::string to_json(const run_result& result, std::string_view diagnosis) {
     by_peer(",\n  \"verdicts_by_peer\": {", result.verdicts_by_peer, any_refused, by_reason);
   text += counted_members(result.counted) + held_out_member(result.held_out.get()) +
           personal_member(result.personal) + sites_member(result.sites) + sums_member(result.sums) +
-          reinforcement_member(result) + stages_member(result.stages);
+          reinforcement_member(result) + stages_member(result.stages) +
+          search_member(result.search.get());
   if (!result.reputation.empty()) {
     append_lines(text, ",\n  \"reputation\": {", result.reputation, "}", [&](const auto& entry) {
       text += '"' + std::to_string(entry.first.value) +
@@ -414,6 +417,7 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
   if (root.is_object() && !complaint) complaint = read_reinforcement(root, out);
   if (root.is_object() && !complaint) complaint = read_record(root, out);
   if (root.is_object() && !complaint) complaint = read_stages(root, out.stages);
+  if (root.is_object() && !complaint) complaint = read_search(root, out);
   for (auto& round : out.per_round) round.seeded_noise = out.privacy && out.privacy->seeded;
   if (complaint) return failure{*complaint};
   return out;

@@ -16,6 +16,7 @@
 #include "deploy/report/members/kept_out.hpp"
 #include "deploy/report/members/record_json.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
+#include "deploy/report/search/best_point.hpp"
 
 namespace starling::deploy {
 
@@ -257,6 +258,32 @@ std::string summary_title(const run_result& result) {
          (result.nodes == 1 ? " node" : " nodes") + ", seed " + std::to_string(result.seed) + "\n";
 }
 
+std::string search_summary(const run_result& result) {
+  constexpr std::size_t variables_max = 20;
+  const auto& found = *result.search;
+  std::string out = printable(result.name) + ": " + grouped(result.nodes) +
+                    (result.nodes == 1 ? " worker" : " workers") + ", seed " +
+                    std::to_string(result.seed) + "\n";
+  if (!result.host.empty()) out += summary_line("host", printable(result.host));
+  out += summary_line("stopped by", std::string(to_string(result.stopped_by)) +
+                                        (result.detail.empty() ? "" : ": ") +
+                                        printable(result.detail));
+  for (const auto& warning : result.warnings) out += summary_line("warning", printable(warning));
+  if (std::isfinite(result.loss)) out += summary_line("best", value_text(result.loss));
+  for (std::size_t i = 0; i < std::min(found.point.size(), variables_max); ++i) {
+    out += summary_line(i == 0 ? "at" : "",
+                        printable(found.point[i].name + " = " + value_text(found.point[i].value)));
+  }
+  if (found.point.size() > variables_max)
+    out += summary_line("", "and " + grouped(found.point.size() - variables_max) + " more");
+  for (const auto& one : found.constraints)
+    out += summary_line("constraint", printable(one.name + " = " + value_text(one.value)));
+  out += summary_line("evaluations", evaluations_text(found.counts));
+  out += summary_line("rounds", grouped(result.rounds));
+  out += summary_line("time", summary_text(measure::seconds, result.seconds));
+  return out + hash_lines(result, true);
+}
+
 std::string program_summary(const run_result& result) {
   const auto& program = *result.program;
   std::string out = printable(result.name) + ": " + grouped(program.sites.size()) +
@@ -281,6 +308,7 @@ std::string program_summary(const run_result& result) {
 
 std::string summary(const run_result& result, std::string_view diagnosis) {
   if (result.program) return program_summary(result);
+  if (result.search) return search_summary(result);
   std::string out = summary_title(result);
   const auto line = [&](const std::string& label, const std::string& value) {
     out += summary_line(label, value);
@@ -310,8 +338,8 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
     line("agent", agent_name(result, name) + ": " + agent_in_words(counted));
   const char* const samples = result.reinforcement ? "steps" : "examples";
   line(particles ? "evaluations" : samples,
-       summary_text(measure::count, static_cast<double>(result.samples)) + "   " +
-           summary_text(measure::count, result.samples_per_second) + " a second");
+       summary_text(measure::count, static_cast<double>(result.samples + result.claims_checked)) +
+           "   " + summary_text(measure::count, result.samples_per_second) + " a second");
   line("time", summary_text(measure::seconds, result.seconds) +
                    (result.virtual_seconds > 0
                         ? "   virtual " + summary_text(measure::seconds, result.virtual_seconds)

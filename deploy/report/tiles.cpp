@@ -148,14 +148,29 @@ std::string found(const report_input& input) {
   if (std::isfinite(r.accuracy)) {
     out += tile("Accuracy", describe(measure::fraction, r.accuracy), "on held-out data");
   }
-  return out + tile("Evaluations", number_of(r.samples), speed(r, "a second")) +
+  const auto calls = r.samples + (input.has_earlier_layout ? 0 : r.claims_checked);
+  return out + tile("Evaluations", number_of(calls), speed(r, "a second")) +
          tile("Claims checked", grouped(r.claims_checked), "values that others reported");
+}
+
+std::string search_tiles(const run_result& r) {
+  const auto& counts = r.search->counts;
+  return tile("Best value", describe(measure::real, r.loss), "lower is better") +
+         tile("Evaluations", grouped(counts.evaluations),
+              counts.budget > 0 ? "of a budget of " + grouped(counts.budget) : "all calls") +
+         tile("Failed", grouped(counts.failed), "with those that took too long") +
+         tile("Checks", grouped(counts.checks), "of values that others reported") +
+         tile("Rounds", grouped(r.rounds), "closed") +
+         tile("Time", describe(measure::seconds, r.seconds),
+              r.virtual_seconds > 0 ? describe(measure::seconds, r.virtual_seconds) + " virtual"
+                                    : "since the last start");
 }
 
 }  // namespace
 
 std::string tiles(const report_input& input) {
   const run_result& r = input.result;
+  if (r.search) return "<div class=\"tiles\">" + search_tiles(r) + "</div>" + hashes(input);
   std::uint64_t refused = 0;
   std::uint64_t accepted = 0;
   std::uint64_t down_weighted = 0;

@@ -53,20 +53,24 @@ bool is_about_page(const file_problem& problem) {
 /// only if it is exactly what the signed files give.
 void accept_redrawn_page(const std::filesystem::path& directory, run_verification& found) {
   if (std::ranges::none_of(found.problems, is_about_page)) return;
-  const auto input = read_run_directory(directory);
+  auto input = read_run_directory(directory);
   const auto page = read_whole(directory / report_page_file);
   if (!input || !page) return;
   std::error_code unknown;
-  if (std::filesystem::exists(
-          std::filesystem::symlink_status(directory / compared_runs_file, unknown))) {
+  const bool has_comparison = std::filesystem::exists(
+      std::filesystem::symlink_status(directory / compared_runs_file, unknown));
+  const auto is_page = [&](bool has_earlier_layout) {
+    input->has_earlier_layout = has_earlier_layout;
+    if (!has_comparison)
+      return in_present_wording(html_report(*input)) == in_present_wording(*page);
     const auto compared = read_whole(directory / compared_runs_file);
     const auto expected = page_with_comparison(*input, compared ? *compared : "");
-    if (!expected || in_present_wording(*expected) != in_present_wording(*page)) return;
+    return expected && in_present_wording(*expected) == in_present_wording(*page);
+  };
+  if (!is_page(false) && (input->result.search || !is_page(true))) return;
+  if (has_comparison)
     found.notes.push_back(std::string("report.html also shows the runs in ") + compared_runs_file +
                           ", which no signature covers");
-  } else if (in_present_wording(html_report(*input)) != in_present_wording(*page)) {
-    return;
-  }
   std::erase_if(found.problems, is_about_page);
 }
 

@@ -8,6 +8,7 @@
 #include "messages/vocabulary/fields.hpp"
 #include "messages/vocabulary/program_messages.hpp"
 #include "messages/vocabulary/range_messages.hpp"
+#include "messages/vocabulary/search_messages.hpp"
 #include "messages/vocabulary/shard_messages.hpp"
 #include "messages/vocabulary/stage_messages.hpp"
 #include "messages/vocabulary/vote_messages.hpp"
@@ -76,7 +77,8 @@ using content =
     std::variant<heartbeat, model_update, start_round, request_update, model_snapshot, hand_over,
                  candidacy, vote, commit, pledge, model_request, range_list, range_request,
                  update_range, shard_list, update_shard, shard_result, shard_result_hash,
-                 shard_request, bucket_packet, program_packet, stage_packet, stage_status>;
+                 shard_request, bucket_packet, program_packet, stage_packet, stage_status,
+                 evaluation_order, particle_status, search_status>;
 
 /// What a link carries.
 struct letter {

@@ -168,7 +168,16 @@ TEST_CASE("a letter crosses CAF's serializer with whichever content it has") {
       bucket_packet{{19}, 2, {1, 255}, awkward_tensor()},
       program_packet{{20}, 3, 2, shared_bytes(of(10).bytes())},
       stage_packet{{21}, true, 2, 3, stage_packet::norm, 4, 5, 6, 0.5, 0.25, 7, awkward_tensor()},
-      stage_status{{22}, true, 2, 3, 4, true, false, 5, 6, 7, {{{8}, 9}}}};
+      stage_status{{22}, true, 2, 3, 4, true, false, 5, 6, 7, {{{8}, 9}}},
+      evaluation_order{{23}, 2, 3, {4}, awkward_tensor()},
+      particle_status{{24},
+                      2,
+                      3,
+                      {4},
+                      awkward_tensor(),
+                      {{evaluation_status::failed, {0.5}, "why", 0.25}},
+                      true},
+      search_status{{25}, 2, 3, 4, awkward_tensor(), {0.5}, true}};
   REQUIRE(all.size() == std::variant_size_v<content>);
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto got = round_trip(letter{{7}, {8}, all[i]});

@@ -26,6 +26,10 @@ if(TARGET starling)
     pretrained_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: a split model survives its hosts, and is joined"
     split_test.py ${program} ${source} TIMEOUT 600)
+  starling_script_test("integration: a program that fails is minimised, killed and resumed"
+    search/program_test.py ${program} Process TIMEOUT 300)
+  starling_script_test("integration: a program is minimised on hosts that come and go"
+    search/program_test.py ${program} Hosts GROUP slow)
   starling_script_test("integration: memory is estimated, checked and requested"
     memory_estimate_test.py ${program} TIMEOUT 300 GROUP slow)
   starling_script_test("integration: federated methods work between hosts"

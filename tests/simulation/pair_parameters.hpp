@@ -96,7 +96,8 @@ inline const std::vector<parameters> all_parameters{
      "objective.name=rastrigin; objective.dimension=3; objective.low=-1; objective.high=1; "
      "objective.bounds=reflect; strategy.variant=standard_2011; strategy.neighbourhood=ring; "
      "strategy.inertia=0.2; strategy.attraction=0.5; strategy.velocity_max=0.01"},
-    {"objective.kind=function; strategy.kind=pso",
+    {"objective.kind=function; strategy.kind=pso; adversaries.count=1; "
+     "adversaries.attack=false_best",
      "aggregation.verify.best=false; aggregation.verify.share=1", effect::report},
     {"objective.kind=function; strategy.kind=pso; strategy.particles=6; "
      "strategy.neighbourhood=ring",
@@ -113,6 +114,8 @@ inline const std::vector<parameters> all_parameters{
     {"objective.kind=function; strategy.kind=differential_evolution",
      "strategy.weight=0.3; strategy.crossover=0.3"},
     {"objective.kind=function; strategy.kind=cma_es", "strategy.step=0.1"},
+    {"objective.kind=function; strategy.kind=cma_es; topology.kind=star",
+     "objective.evaluations=25; objective.target=1e9"},
     {"objective.kind=function; strategy.kind=bee_colony", "strategy.limit=1"},
     {"objective.kind=function; strategy.kind=grey_wolf", "strategy.generations=6"},
     {"objective.kind=tsp; objective.path=examples/tours/ring30.tsp; strategy.kind=ant_colony; "
@@ -178,6 +181,8 @@ inline const std::vector<other_keys> keys_not_tried{
     {"it needs a node that stops attacking", "aggregation.reputation.parole"},
     {"they need Python or a file, and have their own tests",
      "environment.id environment.kwargs strategy.action_mask strategy.episodes"},
+    {"they need a user's objective; the simulator and tests/integration/search try them",
+     "objective.command objective.variables objective.constraints objective.time_limit"},
     {"every case sets it", "checkpoint.every"},
     {"they name a file, a device or a rule of the program's own",
      "topology.file model.path model.embedder strategy.device aggregation.name "

@@ -5,8 +5,9 @@
 namespace starling::actors {
 
 bool in_lockstep(const swarm_options& o) {
-  if (o.program.enabled()) return true;  // its parts wait for each other, whatever the links do
-  if (o.split.enabled()) return true;    // each stage saves into files of its own
+  if (o.program.enabled()) return true;    // its parts wait for each other, whatever the links do
+  if (o.has_shared_search()) return true;  // its journal is all its state
+  if (o.split.enabled()) return true;      // each stage saves into files of its own
   const bool waits_for_all = o.rounds.mode == round_mode::synchronous && o.rounds.quorum >= 1 &&
                              o.coordination.mode != coordination_mode::vote;
   const bool all_work = o.rounds.sample >= 1 && o.population.spawn.empty() &&

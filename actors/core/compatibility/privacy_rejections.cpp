@@ -108,7 +108,7 @@ void reject_leaks(std::vector<incompatibility>& rows) {
   rows.push_back({{"rounds.patience, rounds.until_accuracy or rounds.until_loss_below",
                    [](facts f) {
                      const auto& r = f.options.rounds;
-                     return r.patience > 0 || r.until_accuracy > 0 || r.until_loss_below > 0;
+                     return r.patience > 0 || r.until_accuracy > 0 || r.until_loss_below != 0;
                    }},
                   private_test_set,
                   "the last round would depend on the held-out rows",

@@ -305,6 +305,13 @@ void warn_of_rules(warning_rows& rows) {
                   "this rule reads no weights"});
   rows.push_back(
       {{"aggregation.verify.*"}, no_particles, "only the claims of particles are verified"});
+  rows.push_back({{"aggregation.verify.*"},
+                  {"a search in one process without adversaries",
+                   [](facts f) {
+                     return f.particles && f.options.hosts.list.empty() &&
+                            f.options.adversaries.count == 0;
+                   }},
+                  "its nodes trust each other"});
 }
 
 void warn_of_defences(warning_rows& rows) {

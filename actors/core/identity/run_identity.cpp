@@ -11,12 +11,13 @@ bool has_one_model(const plan& run) {
     if constexpr (requires { how.personal; }) return !how.personal.empty();
     return false;
   };
+  if (run.search) return true;
   return (run.graph->aggregators() > 0 || run.graph->kind() == "mesh") && !run.best_wins() &&
          !run.split && !std::visit(keeps_layers, run.options.strategy);
 }
 
 bool may_stop_early(const round_options& rounds) {
-  return rounds.patience > 0 || rounds.until_accuracy > 0 || rounds.until_loss_below > 0 ||
+  return rounds.patience > 0 || rounds.until_accuracy > 0 || rounds.until_loss_below != 0 ||
          rounds.until_return;
 }
 

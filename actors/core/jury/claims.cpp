@@ -14,9 +14,6 @@ namespace {
 
 constexpr double infinity = std::numeric_limits<double>::infinity();
 
-/// How far the same formula may be off on another machine.
-constexpr double rounding = 1e-9;
-
 double score_of(const contribution& c) {
   if (std::isnan(c.score)) return infinity;
   return c.score;
@@ -43,8 +40,8 @@ std::vector<refused_proposal> claims::sift(std::vector<contribution>& heard, mes
     const bool tempting = !found && score_of(*c) < own;
     messages::random_source random(messages::substream(seed, "claim", c->sender.value));
     if (!tempting && random.uniform() >= how_.share) continue;
-    if (const auto worth = refute(*c)) {
-      refused.push_back({c->sender, messages::refusal::false_claim, *worth, c->score});
+    if (const auto why = is_trusted_ && is_trusted_(c->sender) ? std::nullopt : refute(*c)) {
+      refused.push_back(*why);
     } else if (tempting) {
       found = true;
     }
@@ -56,15 +53,24 @@ std::vector<refused_proposal> claims::sift(std::vector<contribution>& heard, mes
   return refused;
 }
 
-std::optional<double> claims::refute(const contribution& c) {
+std::optional<refused_proposal> claims::refute(const contribution& c) {
+  using optimizers::claim_verdict;
   if (c.parameters.same_storage(true_point_) && c.score == true_value_) return std::nullopt;
-  if (!what_->space().contains(c.parameters.doubles())) return infinity;
-  ++evaluations_;
-  const double worth = what_->evaluate(c.parameters.doubles());
-  const bool holds = worth == c.score ||
-                     std::abs(worth - c.score) <= rounding * std::max(1.0, std::abs(worth)) ||
-                     (std::isnan(worth) && score_of(c) == infinity);
-  if (!holds) return worth;
+  refused_proposal why{c.sender, messages::refusal::false_claim, infinity, c.score};
+  if (!what_->space().contains(c.parameters.doubles())) return why;
+  const messages::real claimed = score_of(c);
+  optimizers::claim_check check({&claimed, 1});
+  auto verdict = claim_verdict::open;
+  while (verdict == claim_verdict::open) {
+    ++evaluations_;
+    why.measured = what_->evaluate(c.parameters.doubles());
+    const messages::real measured = std::fmin(why.measured, infinity);
+    const bool has_failed = std::isnan(why.measured) && claimed.value() != infinity;
+    verdict = check.add({&measured, has_failed ? 0U : 1U}, noise_);
+  }
+  // Only `false_claim` counts towards a ban.
+  if (verdict != claim_verdict::disproved) why.why = messages::refusal::not_credible;
+  if (verdict != claim_verdict::confirmed) return why;
   true_point_ = c.parameters;
   true_value_ = c.score;
   return std::nullopt;

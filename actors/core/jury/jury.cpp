@@ -72,8 +72,13 @@ jury::jury(messages::node_id self, std::shared_ptr<const plan> shared)
     : self_(self), plan_(std::move(shared)), suspicion_(suspicion::make(self, *plan_)) {
   if (plan_->server) moments_.resize(plan_->fragments().count);
   const auto& how = plan_->options.aggregation.verify;
-  if (plan_->best_wins() && (how.best || how.share > 0)) {
+  if (!plan_->best_wins() || (!how.best && how.share <= 0)) return;
+  if (plan_->options.adversaries.count > 0) {
     claims_ = std::make_unique<claims>(plan_->objective, how);
+  } else if (plan_->home) {  // an aggregator here has verified what it passes on
+    claims_ = std::make_unique<claims>(plan_->objective, how, [home = plan_->home](auto sender) {
+      return home->lives_here(sender);
+    });
   }
 }
 

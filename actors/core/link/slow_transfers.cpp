@@ -20,7 +20,8 @@ bool is_endless(const messages::content& what) {
     return false;
   };
   return std::holds_alternative<messages::heartbeat>(what) ||
-         std::holds_alternative<messages::stage_status>(what) || std::visit(is_late_term, what);
+         std::holds_alternative<messages::stage_status>(what) ||
+         std::holds_alternative<messages::particle_status>(what) || std::visit(is_late_term, what);
 }
 
 std::optional<messages::tensor::hash> hash_of_letter(const messages::letter& what) {

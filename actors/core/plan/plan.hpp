@@ -257,6 +257,8 @@ struct plan {
   std::uint64_t list_run_before = 0;  ///< The latest of those that this host has run; 0: none.
   /// Members save after every round, so that a stop can write the last one that has closed.
   bool saves_on_stop = false;
+  /// Null unless the root holds the only population, and the nodes evaluate its points.
+  std::shared_ptr<class search_run> search{};
 
   /// Whether nodes take substitutes and fetch states, and aggregators move.
   [[nodiscard]] bool heals() const {
@@ -297,7 +299,7 @@ struct plan {
     return gossip != nullptr && gossip->adaptive;
   }
   /// Whether the swarm's result is the best of the nodes' points, not the mean of their models.
-  [[nodiscard]] bool best_wins() const { return objective != nullptr; }
+  [[nodiscard]] bool best_wins() const { return objective != nullptr || search != nullptr; }
   [[nodiscard]] bool lives_here(messages::node_id id) const {
     return !home || home->lives_here(id);
   }

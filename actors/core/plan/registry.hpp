@@ -41,6 +41,9 @@ struct registry {
 
   // Workloads.
   module_hook<void(prepared&, const plug_ins&)> add_searchers{"workloads"};
+  module_hook<plan(swarm_options, const plug_ins&, const run_context&)> plan_shared_search{
+      "workloads"};
+  module_hook<prepared(swarm_options, const plug_ins&)> prepare_shared_search{"workloads"};
   module_hook<void(prepared&, const plug_ins&)> add_reinforcement_learners{"workloads"};
   module_hook<workload(prepared&, const plug_ins&)> policy_workload{"workloads"};
   module_hook<optimizers::strategy_factory(const swarm_options&)> process_members{"workloads"};

@@ -4,6 +4,26 @@
 
 namespace starling::actors {
 
+const char* key_for_islands(const swarm_options& options) {
+  const auto* gossip = std::get_if<starling::topology::gossip>(&options.topology);
+  const bool is_default = gossip != nullptr && !gossip->pull && !gossip->adaptive &&
+                          gossip->fanout == starling::topology::gossip{}.fanout;
+  if (options.own.contains("topology") ||
+      (!is_default && !std::holds_alternative<starling::topology::star>(options.topology)))
+    return "topology.kind";
+  if (!options.population.spawn.empty()) return "population.spawn";
+  if (!options.population.retire.empty()) return "population.retire";
+  if (!options.population.move.empty()) return "population.move";
+  if (options.rounds.sample < 1) return "rounds.sample";
+  if (options.faults.absent > 0) return "faults.absent";
+  if (!options.faults.absences.empty()) return "faults.absences";
+  if (options.aggregation.keeps_reputations()) return "aggregation.reputation";
+  if (!options.aggregation.changes.empty()) return "aggregation.changes";
+  if (options.hosts.sparse) return "hosts.sparse";
+  const auto only_observes = [](const auto& host) { return host.role == host_role::observer; };
+  return std::ranges::any_of(options.hosts.list, only_observes) ? "hosts.list" : nullptr;
+}
+
 bool is_adversary(const swarm_options& options, messages::node_id member) {
   const auto& listed = options.adversaries.nodes;
   if (!listed.empty()) return std::ranges::find(listed, member) != listed.end();

@@ -376,6 +376,18 @@ struct split_options {
   [[nodiscard]] bool enabled() const { return parts > 1; }
 };
 
+/// A search with one population, whose points all nodes evaluate; see docs/guides/optimizing.md.
+struct search_options {
+  /// None: only if another member here, or `objective::process`, needs it. Else each node has a
+  /// population of its own.
+  std::optional<bool> shared{};
+  std::vector<objective::variable> variables{};  ///< Empty: the objective's own box.
+  std::vector<std::string> constraints{};        ///< The names of its further outputs.
+  std::uint64_t evaluations = 0;                 ///< The budget of calls; 0: there is none.
+  std::chrono::microseconds time_limit{};        ///< Of one call; 0: there is none.
+  std::optional<double> target{};                ///< Any search ends at this value or below.
+};
+
 /// Which table of defaults applies, and to which keys; see deploy/config/editions.hpp. A program
 /// chooses it with `swarm_builder::edition`, or in its swarm file.
 struct edition_options {
@@ -434,6 +446,20 @@ struct swarm_options {
   std::string data_name{};  ///< `data.name`: the sites' data set, in a file for a federation.
   split_options split{};
   edition_options edition{};
+  search_options search{};
+
+  [[nodiscard]] bool needs_shared_search() const {
+    return std::holds_alternative<objective::process>(objective) || !search.variables.empty() ||
+           !search.constraints.empty() || search.evaluations > 0 || search.time_limit.count() > 0;
+  }
+  [[nodiscard]] bool has_shared_search() const {
+    return search.shared.value_or(false) || needs_shared_search();
+  }
+  /// Each round of a shared search takes an evaluation, so its budget limits the rounds too.
+  [[nodiscard]] std::uint64_t last_round() const {
+    return search.evaluations > 0 && search.evaluations < rounds.max ? search.evaluations
+                                                                     : rounds.max;
+  }
 
   /// Whether emulated work or emulated links take time.
   [[nodiscard]] bool emulates_delays() const {
@@ -455,6 +481,9 @@ inline constexpr float falsely_claimed_value = 1e6F;
 std::size_t place_among_nodes(const swarm_options& options, messages::node_id node);
 /// The inverse of `place_among_nodes`.
 messages::node_id node_at_place(const swarm_options& options, std::size_t place);
+
+/// The first key whose value needs a population in each node; null if there is none.
+const char* key_for_islands(const swarm_options& options);
 
 bool is_adversary(const swarm_options& options, messages::node_id member);
 bool claims_falsely(const swarm_options& options, messages::node_id member, false_claim what,

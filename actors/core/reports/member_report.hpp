@@ -15,6 +15,7 @@
 namespace starling::actors {
 
 struct root_state;
+struct search_step;
 
 /// One refused proposal.
 struct refused_proposal {
@@ -99,6 +100,7 @@ struct member_report {
   /// Others had closed this round, but too few to vouch for its state; 0: no round is repeated.
   messages::round_number repeats_until{};
   bool is_fetched = false;  ///< The root has not computed this round, but taken it from the nodes.
+  std::shared_ptr<const search_step> search{};  ///< A shared search takes no snapshots.
 
   static auto saved_fields(auto& self) {
     return std::tie(self.member, self.round, self.what, self.accepted, self.bytes, self.worked,

@@ -144,6 +144,7 @@ static_assert(std::ranges::is_sorted(causes_in_order) &&
 run_cause cause_of(stop_reason reason) {
   switch (reason) {
     case stop_reason::rounds_done:
+    case stop_reason::evaluations_done:
     case stop_reason::loss_reached:
     case stop_reason::no_improvement:
       break;
@@ -161,6 +162,9 @@ run_cause cause_of(stop_reason reason) {
       return run_cause::budget_ended_run;
     case stop_reason::program_stopped:
       return run_cause::program_stopped;
+    case stop_reason::evaluations_failed:
+      return run_cause::code_failed;
+    case stop_reason::nothing_found:
     case stop_reason::nothing_trained:
       return run_cause::nothing_trained;
     case stop_reason::no_agreement:

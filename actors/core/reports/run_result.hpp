@@ -12,6 +12,7 @@
 
 #include "actors/core/reports/audit_record.hpp"
 #include "actors/core/reports/result_record.hpp"
+#include "actors/core/reports/search_outcome.hpp"
 #include "messages/types/refusal.hpp"
 #include "messages/types/run_cause.hpp"
 #include "messages/types/strong.hpp"
@@ -99,30 +100,36 @@ struct counted_run {
 };
 
 enum class stop_reason : unsigned char {
-  rounds_done,      ///< All rounds ran.
-  loss_reached,     ///< `until_loss_below` (or `until_accuracy`) held.
-  interrupted,      ///< Ctrl-C or `stop()`.
-  quorum_lost,      ///< Too few nodes answered, deadline after deadline.
-  node_failed,      ///< A node crashed more often than supervision allows.
-  hosts_gone,       ///< Too few hosts were left to go on; the result is that of the rounds before.
-  no_improvement,   ///< The loss has not improved for `patience` evaluations.
-  banned,           ///< Other hosts have banned this one, and too few remain.
-  privacy_budget,   ///< Another round would have exceeded the privacy budget.
-  program_stopped,  ///< A part of a federated program has failed, or a site has stopped it.
-  nothing_trained,  ///< The rounds passed without a usable update.
-  no_agreement,     ///< This host could not get the model that the hosts have agreed on.
+  rounds_done,       ///< All rounds ran.
+  loss_reached,      ///< `until_loss_below` (or `until_accuracy`) held.
+  interrupted,       ///< Ctrl-C or `stop()`.
+  quorum_lost,       ///< Too few nodes answered, deadline after deadline.
+  node_failed,       ///< A node crashed more often than supervision allows.
+  hosts_gone,        ///< Too few hosts were left to go on; the result is that of the rounds before.
+  no_improvement,    ///< The loss has not improved for `patience` evaluations.
+  banned,            ///< Other hosts have banned this one, and too few remain.
+  privacy_budget,    ///< Another round would have exceeded the privacy budget.
+  program_stopped,   ///< A part of a federated program has failed, or a site has stopped it.
+  nothing_trained,   ///< The rounds passed without a usable update.
+  no_agreement,      ///< This host could not get the model that the hosts have agreed on.
+  evaluations_done,  ///< A search has spent its budget.
+  evaluations_failed,  ///< Too many calls of the objective in a row have failed.
+  nothing_found,       ///< No point of a search has met the constraints with a finite value.
 };
+inline constexpr stop_reason last_stop_reason = stop_reason::nothing_found;
 constexpr std::string_view to_string(stop_reason r) {
-  constexpr std::array<std::string_view, 12> names = {
-      "rounds_done",    "loss_reached",    "interrupted",     "quorum_lost",
-      "node_failed",    "hosts_gone",      "no_improvement",  "banned",
-      "privacy_budget", "program_stopped", "nothing_trained", "no_agreement"};
+  constexpr std::array<std::string_view, 15> names = {
+      "rounds_done",      "loss_reached",       "interrupted",     "quorum_lost",
+      "node_failed",      "hosts_gone",         "no_improvement",  "banned",
+      "privacy_budget",   "program_stopped",    "nothing_trained", "no_agreement",
+      "evaluations_done", "evaluations_failed", "nothing_found"};
   return names[static_cast<std::size_t>(r)];
 }
 
 constexpr bool is_success(stop_reason r) {
   return r == stop_reason::rounds_done || r == stop_reason::loss_reached ||
-         r == stop_reason::no_improvement || r == stop_reason::privacy_budget;
+         r == stop_reason::no_improvement || r == stop_reason::privacy_budget ||
+         r == stop_reason::evaluations_done;
 }
 
 /// Consecutive nodes that share a name: those of one host, firmware agent or table.
@@ -219,6 +226,7 @@ struct round_report {
   std::uint64_t silent = 0;             ///< Senders that the round went on without.
   std::uint64_t examples = 0;           ///< Behind `loss` and `accuracy`; only as the round closes.
   std::string slowest_host{};  ///< Whose update came last; only on a host, as the round closes.
+  std::optional<search_counts> search{};  ///< Of a shared search, as the round closes.
 
   [[nodiscard]] std::uint64_t rejected() const {
     return total(verdicts.value_or(refused), is_rejection);
@@ -332,9 +340,10 @@ struct run_result {
   std::uint64_t examples = 0;  ///< Behind `loss`, `accuracy` and `metrics`, in this process.
   attributions causes{};       ///< Of `warnings`.
   attribution failure{};       ///< Where more is known than `stopped_by` says.
-  std::optional<agreed_model> swarm_model{};  ///< Only with `hosts.agree_on_model`.
-  summed_arrays sums{};                       ///< Of `sites`.
-  std::vector<stage_summary> stages{};        ///< Of a split model: those in this process.
+  std::optional<agreed_model> swarm_model{};       ///< Only with `hosts.agree_on_model`.
+  summed_arrays sums{};                            ///< Of `sites`.
+  std::vector<stage_summary> stages{};             ///< Of a split model: those in this process.
+  std::shared_ptr<const search_outcome> search{};  ///< Null unless it was a shared search.
 
   void warn(run_cause cause, std::string text) {
     warnings.push_back(attributed(causes, {cause}, std::move(text)));

@@ -67,6 +67,14 @@ void require_memory_for_learners(const swarm_options& options, std::uint64_t byt
                      " nodes (see its hidden_layers, batch, local_steps and replay_size)");
 }
 
+void require_memory_for_population(const swarm_options& options, std::size_t dimension) {
+  const bool has_covariance = std::holds_alternative<strategy::cma_es>(options.strategy);
+  const auto points = particles_per_node(options) + (has_covariance ? 2 * dimension : 0);
+  require_memory(optimizers::saturating_product({points, dimension, sizeof(double)}),
+                 has_covariance ? "strategy.kind" : "strategy.particles",
+                 "a population in " + std::to_string(dimension) + " dimensions");
+}
+
 void require_memory_for_round(const plan& run) {
   if (run.codec) return;  // updates are kept packed
   const auto& options = run.options;

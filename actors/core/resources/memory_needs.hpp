@@ -19,5 +19,7 @@ void require_memory_for_learners(const swarm_options& options, std::uint64_t byt
 
 /// An update, or a population of points, of `run.dimension` for each node that works in a round.
 void require_memory_for_round(const plan& run);
+/// The one population of a shared search.
+void require_memory_for_population(const swarm_options& options, std::size_t dimension);
 
 }  // namespace starling::actors

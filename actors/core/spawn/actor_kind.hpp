@@ -39,8 +39,10 @@ enum class actor_kind : unsigned char {
   hub,
   site,
   site_worker,
+  coordinator,
+  particle,
 };
-inline constexpr std::size_t actor_kinds = static_cast<std::size_t>(actor_kind::site_worker) + 1;
+inline constexpr std::size_t actor_kinds = static_cast<std::size_t>(actor_kind::particle) + 1;
 
 struct actor_traits {
   actor_kind kind;

@@ -4,6 +4,7 @@
 
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/node/member_actor.hpp"
+#include "actors/core/reports/search_run.hpp"
 #include "actors/core/reports/split_run.hpp"
 #include "actors/core/spawn/actor_counts_driver.hpp"
 #include "actors/core/spawn/error_text_actor.hpp"
@@ -28,6 +29,8 @@ void extend_heap_before(std::uint32_t member) {
 
 actor_kind kind_of_member(const plan& run, node_id id) {
   if (run.program || run.split) return actor_kind::program_part;
+  if (run.search)
+    return id.value < run.graph->nodes() ? actor_kind::particle : actor_kind::coordinator;
   return id.value < run.graph->nodes() ? actor_kind::node : actor_kind::aggregator;
 }
 
@@ -120,6 +123,9 @@ member_handle supervisor_actor::spawn_member(node_id id, std::size_t incarnation
   if (spec.kind == actor_kind::program_part) {
     program_core core(shared->split ? shared->split->make_member(id, shared, incarnation)
                                     : shared->program->make_member(id, shared, incarnation));
+    handle = spawn_actor<part_actor>(owner, spec, std::move(core), id, wires_);
+  } else if (shared->search) {
+    program_core core(shared->search->make_member(id, shared, incarnation));
     handle = spawn_actor<part_actor>(owner, spec, std::move(core), id, wires_);
   } else if (spec.kind == actor_kind::aggregator) {
     handle = spawn_actor<aggregator_actor>(owner, spec, aggregator(id, shared), id, wires_);

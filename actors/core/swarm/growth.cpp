@@ -36,6 +36,7 @@ std::vector<std::vector<std::byte>> inherited_memories(const plan& ended, const 
 std::string growth_obstacle(const prepared& ready, const plug_ins& own) {
   const auto& run = ready.run;
   const auto& o = run.options;
+  if (run.search) return "a shared search has a fixed set of workers";
   if (run.split) return "a split model has a fixed set of stages";
   if (run.program) return "a federated program has a fixed set of sites";
   if (!o.hosts.list.empty())

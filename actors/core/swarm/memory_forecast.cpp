@@ -107,6 +107,15 @@ memory_forecast forecast_memory(const swarm_options& options, const plug_ins& ow
     modules().forecast_split(forecast, own);
     return forecast;
   }
+  if (options.has_shared_search()) {
+    forecast.known = modules().prepare_shared_search(options, own);
+    forecast.sizes = workload_of_clients(0);
+    forecast.one_process = estimate_memory(run, forecast.sizes, {.threads = how.threads});
+    forecast.one_process.data +=
+        options.search.evaluations * optimizers::journal_entry_bytes(run.dimension);
+    forecast.left_out = "what the objective itself needs";
+    return forecast;
+  }
   forecast.sizes = find_workload(forecast.known, own, how);
   forecast.one_process = estimate_memory(run, forecast.sizes, {.threads = how.threads});
   forecast.warnings = unusual_value_warnings({run, own, context});

@@ -278,6 +278,8 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
                         "`starling run` or `starling node`");
   }
   if (options.split.enabled()) return modules().plan_split(std::move(options), own, context);
+  if (options.has_shared_search() && context.known != run_context::stage::swarm)
+    return modules().plan_shared_search(std::move(options), own, context);
   plan run;
   run.options = std::move(options);
   // A script that has failed stays so.
@@ -330,6 +332,7 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
 
 prepared prepare(swarm_options options, plug_ins own) {
   if (options.split.enabled()) return modules().prepare_split(std::move(options), own);
+  if (options.has_shared_search()) return modules().prepare_shared_search(std::move(options), own);
   const run_context context;
   prepared out{plan_swarm(options, own, context), {}, {}, {}};
   auto& run = out.run;

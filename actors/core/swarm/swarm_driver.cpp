@@ -19,6 +19,7 @@
 #include "actors/core/plan/run_clock_actor.hpp"
 #include "actors/core/reports/personal_figures.hpp"
 #include "actors/core/reports/program_run.hpp"
+#include "actors/core/reports/search_run.hpp"
 #include "actors/core/spawn/runtime_driver.hpp"
 #include "actors/core/spawn/spawn_actor.hpp"
 #include "actors/core/supervisor/crash_log.hpp"
@@ -52,6 +53,8 @@ std::size_t threads_of(const run_settings& settings) {
 std::size_t scheduler_threads(const run_settings& settings, const plan& run) {
   // A busy stage keeps its thread, and links must carry its activations meanwhile.
   if (run.split) return (settings.host ? run.nodes_here() : threads_of(settings)) + 2;
+  // Its calls have threads of their own, and the coordinator may wait for the disk.
+  if (run.search) return settings.host ? 3 : 1;
   if (!settings.host) return threads_of(settings);
   if (run.program) return threads_of(settings) + 2;  // a site and the centre compute for long
   if (!run.external) {                               // a long step blocks its thread, too
@@ -185,6 +188,7 @@ struct running_actors {
   void end() const {
     if (wires->shared->external) wires->shared->external->disconnect_actors();
     take_down(*wires);
+    if (wires->shared->search) wires->shared->search->disconnect();
   }
 
   std::shared_ptr<wiring> wires;
@@ -202,6 +206,12 @@ bool collect_legacies(const plan& ended) {
 }
 
 void connect_external_members(const wiring& wires, const run_settings& settings) {
+  if (wires.shared->search && !settings.virtual_time) {
+    const auto wake = [members = wires.members](messages::node_id whom) {
+      if (const auto handle = members->find(whom)) caf::anon_send(handle, wake_up{});
+    };
+    wires.shared->search->connect(wake, settings.interrupt);
+  }
   if (!wires.shared->external) return;
   external_members::wake_callback wake;
   if (!settings.virtual_time) {
@@ -300,6 +310,7 @@ stage_end run_actors(plan description, const run_settings& settings, const work_
   run.end();
   warn_of_late_failure(owner, result);
   if (shared->program) shared->program->complete(result);
+  if (shared->search) shared->search->complete(result);
   crashes.explain(result, *shared);
   conclude(result, *shared, settings, run.hosts.get());
   return result;
@@ -314,7 +325,8 @@ void let_work_take_time(plan& run) {
       o.rounds.mode == round_mode::asynchronous && run.graph->aggregators() == 0;
   const bool adversaries_race =
       o.rounds.mode == round_mode::synchronous && o.rounds.quorum < 1 && o.adversaries.count > 0;
-  if (o.faults.work.count() > 0 || run.split || (!peers_race && !adversaries_race)) return;
+  if (o.faults.work.count() > 0 || run.split || run.search || (!peers_race && !adversaries_race))
+    return;
   o.faults.work = std::max<std::chrono::microseconds>(std::chrono::milliseconds(10),
                                                       o.emulate.latency + o.emulate.jitter);
   o.faults.slow = 0;  // as the warning about it says
@@ -342,7 +354,7 @@ bool can_save_on_stop(const plan& run, const run_settings& settings) {
   constexpr std::size_t nodes_max = 1024;
   constexpr std::size_t parameters_max = std::size_t{1} << 22U;
   if (!run.options.checkpoint.enabled() || !settings.on_checkpoint || settings.virtual_time ||
-      run.program || run.split)
+      run.program || run.split || run.search)
     return false;
   const auto nodes = run.graph->nodes();
   return settings.host || run.options.checkpoint.automatic ||

@@ -134,7 +134,7 @@ void add_record(const plan& run, const host_table& hosts, const agreed_record& r
   if (!is_signed && !result.succeeded() && run.root_elsewhere())
     agreed.record.sites.clear();  // only the root counts them
   if (result.succeeded()) {
-    warn_of_sites(run, agreed, result);
+    if (!run.search) warn_of_sites(run, agreed, result);  // no point is lost with a host
     warn_of_isolation(run, hosts, result);
     if (const auto removed = hosts.removed().text(); !removed.empty())
       result.warn(run_cause::sites_changed,

@@ -129,8 +129,13 @@ void model_transfer::take_chunk(download& into, const agreement_message& chunk,
   into.bytes.insert(into.bytes.end(), chunk.bytes.begin(), chunk.bytes.end());
   into.asked = into.bytes.size() == into.size;
   if (!into.asked) return;
-  auto model = messages::tensor::uninitialised(into.size / sizeof(float));
-  std::memcpy(model.mutate().data(), into.bytes.data(), into.size);
+  const bool is_point = plan_->search && into.size == plan_->dimension * sizeof(double);
+  auto model = is_point
+                   ? messages::tensor::uninitialised(plan_->dimension, messages::precision::float64)
+                   : messages::tensor::uninitialised(into.size / sizeof(float));
+  const auto bytes = is_point ? std::as_writable_bytes(model.mutate_doubles())
+                              : std::as_writable_bytes(model.mutate());
+  std::memcpy(bytes.data(), into.bytes.data(), into.size);
   if ((into.is_bundle ? hash_of_bytes(model) : hash_of(model)) != chunk.text) return;
   if (into.is_bundle || model.all_finite())
     (into.is_bundle ? bundles_ : held_).emplace(chunk.text, std::move(model));

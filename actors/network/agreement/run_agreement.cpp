@@ -4,6 +4,7 @@
 
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/identity/run_identity.hpp"
+#include "actors/core/reports/search_run.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/agreement_outcome.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
@@ -148,6 +149,9 @@ void run_agreement::watch_others(time_point now) {
   if (!decided) return due_.reset();
   if (!due_ || (now >= *due_ && any_working(*plan_) && decided == stop_reason::rounds_done))
     due_ = now + plan_->options.hosts.finish_within / 2;
+  // A host that was away at the end gets the best point's value with its next heartbeat.
+  if (plan_->search && plan_->nodes_here() > 0 && !plan_->search->has_last_status() && now < *due_)
+    return;
   const bool only_votes = !root_candidates_.empty() && plan_->nodes_here() == 0;
   if (now >= *due_ || (follows_root() && (only_votes || decided != stop_reason::rounds_done)))
     phase_ = phase::overtaken;

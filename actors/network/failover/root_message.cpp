@@ -44,7 +44,7 @@ std::optional<root_state> root_state_in(const root_parts& parts) {
   root_state state;
   archive rest(parts[2].bytes());
   rest(state);
-  if (rest.failed() || state.stopped_by > static_cast<std::uint8_t>(stop_reason::no_agreement))
+  if (rest.failed() || state.stopped_by > static_cast<std::uint8_t>(last_stop_reason))
     return std::nullopt;
   state.model = parts[0];
   state.best.model = parts[1];

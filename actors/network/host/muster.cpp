@@ -101,6 +101,7 @@ attendance_options attendance_of(const muster_options& muster, const plan& share
   o.catches_up = shared.graph->aggregators() == 0 && !shared.votes() && !shared.buckets;
   o.has_backup_roots = shared.has_backup_roots();
   o.holds_stages = shared.split != nullptr;
+  o.needs_others = !shared.search || shared.nodes_here() == 0;
   const bool idle = std::ranges::count(o.above, true) == 0 && shared.root_elsewhere();
   if (o.has_backup_roots && (idle || o.above[shared.home->root()])) {
     for (const auto candidate : shared.home->root_candidates(hosts)) o.above[candidate] = true;

@@ -420,6 +420,7 @@ bool attendance::enough(bool hopeful) const {
     return false;
   }
   if (lacks_sites(hopeful)) return false;
+  if (!options_.needs_others) return true;
   if (!options_.rule.is_met(present(hopeful))) return false;
   if (!options_.waits || options_.rule.needs_majority()) return true;
   std::size_t updates = 0;  // the last ones of a host that has left may still be here

@@ -46,6 +46,7 @@ struct attendance_options {
   messages::duration moves_back_after{};  ///< A host's aggregators, once it is back.
   /// How long rounds wait for a peer that is itself waiting for hosts; none in a tree.
   std::optional<messages::duration> stalled_after{};
+  bool needs_others = true;  ///< False: whoever is missing, it goes on with `sites_min`.
 };
 
 /// Finds out from the connections of a host for which others its nodes wait, and when too few are

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/reports/search_run.hpp"
 #include "actors/simulator/hosts/simulated_members.hpp"
 #include "actors/simulator/hosts/simulated_process.hpp"
 #include "messages/codec/encoded_size.hpp"
@@ -53,6 +54,9 @@ void simulated_members::spawn(node_id id, std::size_t incarnation) {
   if (plan_->split) {
     member.core = std::make_unique<member_core>(
         program_core(plan_->split->make_member(id, plan_, incarnation)));
+  } else if (plan_->search) {
+    member.core = std::make_unique<member_core>(
+        program_core(plan_->search->make_member(id, plan_, incarnation)));
   } else if (id.value >= plan_->graph->nodes()) {
     member.core = std::make_unique<member_core>(aggregator(id, plan_));
   } else if (plan_->graph->parent(id)) {

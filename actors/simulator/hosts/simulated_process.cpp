@@ -4,6 +4,7 @@
 
 #include "actors/audit/audit_log_driver.hpp"
 #include "actors/core/external/topics_driver.hpp"
+#include "actors/core/reports/search_run.hpp"
 #include "actors/network/membership/host_quorum.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/privacy/private_training.hpp"
@@ -89,7 +90,7 @@ std::shared_ptr<const plan> simulated_process::start(plan run) {
     run.options.rounds.max = run.privacy->last_round();
   }
   if (!run.presence) run.presence = std::make_shared<host_presence>(run.home->hosts());
-  run.saves_on_stop = run.options.checkpoint.enabled() && !run.split;
+  run.saves_on_stop = run.options.checkpoint.enabled() && !run.split && !run.search;
   run.presence->set_protocol(host_, host_protocol::v4);
   run.between_hosts = std::make_shared<host_counters>();
   for (const auto& host : run.options.hosts.list) run.between_hosts->each.emplace_back(host.name);
@@ -243,6 +244,7 @@ void simulated_process::publish(std::vector<round_report> closed) {
     result_ = progress_.result(now());
     result_->host = plan_->options.hosts.list[host_].name;
     if (plan_->privacy) complete_private_result(*plan_->privacy, *result_);
+    if (plan_->search) plan_->search->complete(*result_);
     session_.finish({!result_->succeeded()});
   }
   if (!progress_.model_to_evaluate().empty()) {

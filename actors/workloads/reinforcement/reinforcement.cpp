@@ -74,7 +74,7 @@ void reject_with_reinforcement(std::vector<incompatibility>& rows) {
                   "a swarm has one environment",
                   "remove either"});
   rows.push_back(
-      {{"rounds.until_loss_below", [](facts f) { return f.options.rounds.until_loss_below > 0; }},
+      {{"rounds.until_loss_below", [](facts f) { return f.options.rounds.until_loss_below != 0; }},
        policy_learner,
        "the loss is the negative return",
        "use rounds.until_return"});

@@ -128,10 +128,10 @@ described_run describe_run(const std::string& file, const fs::path& report,
   auto swarm = accepted(swarm_for_cluster(
       {file, overrides, run.engine, flags.hosts, flags.data, !flags.kubernetes.claim.empty(),
        !flags.kubernetes.pod_template.empty(), !flags.command.empty()}));
-  if (swarm.script.empty() && !flags.includes.empty())
-    throw wrong_request("--include needs a script");
-  auto code =
-      swarm.script.empty() ? std::vector<archived_file>() : read_code(swarm.script, flags.includes);
+  if (swarm.script.empty() && swarm.command.empty() && !flags.includes.empty())
+    throw wrong_request("--include needs a script, or objective.command on Kubernetes");
+  auto code = swarm.script.empty() ? read_command_files(file, swarm.command, flags.includes)
+                                   : read_code(swarm.script, flags.includes);
   if (!code) throw wrong_request(code.error());
   auto inputs = inputs_of(swarm.options);
   inputs.push_back({"the swarm file", file});

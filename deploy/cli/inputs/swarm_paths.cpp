@@ -69,8 +69,8 @@ class swarm_path_list {
       if (!one.belongs(options_) || name == "hosts.list") continue;
       if (name == "data.path" && !options_.own.contains("data")) {
         add_data(value.resolve(value.text));
-      } else if (name == "strategy.command") {
-        add_program_files(value);
+      } else if (name == "strategy.command" || name == "objective.command") {
+        add_program_files(value, one.path);
       } else {
         add_key(one, value);
       }
@@ -105,11 +105,11 @@ class swarm_path_list {
   }
 
   /// The words that name a file beside the swarm file, or else in the working directory.
-  void add_program_files(const written_value& command) {
+  void add_program_files(const written_value& command, const std::string& name) {
     for (const node& word : command.text.children) {
       for (const auto& file : {command.folder / word.text, std::filesystem::path(word.text)}) {
         if (std::error_code absent; !is_regular_file(file, absent)) continue;
-        add(file.lexically_normal(), "strategy.command");
+        add(file.lexically_normal(), name);
         break;
       }
     }
@@ -183,6 +183,7 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"model.embedder", required},
       {"model.folder", parameters},
       {"model.path", required},
+      {"objective.command", if_present},
       {"objective.path", required},
       {"privacy.ledger", secret},       // a copy would let the budget be spent twice
       {"program.approvals", not_read},  // only `starling node` reads it

@@ -9,6 +9,7 @@
 
 #include "actors/simulator/pipelines/pipeline_scenario_driver.hpp"
 #include "actors/simulator/scenario_driver.hpp"
+#include "actors/simulator/searches/search_scenario_driver.hpp"
 #include "actors/simulator/seed_process_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/flags.hpp"
@@ -34,9 +35,13 @@ struct fault_simulator_flags {
   bool json = false;
   bool federations = false;
   bool pipelines = false;
+  bool searches = false;
 
   [[nodiscard]] bool draws_pipelines(std::uint64_t number) const {
-    return pipelines || number % 25 == 0;
+    return pipelines || (!searches && number % 25 == 0);
+  }
+  [[nodiscard]] bool draws_search(std::uint64_t number) const {
+    return searches || (!pipelines && number % 50 == 49);
   }
 };
 
@@ -66,9 +71,10 @@ int run_fault_simulator(const fault_simulator_flags& flags) {
   const auto reader = small_swarm_reader();
   const auto range = seed_range_of(flags);
   if (flags.swarm_file) {
-    std::cout << swarm_file_of(flags.draws_pipelines(range.first)
-                                   ? actors::draw_pipelines(range.first)
-                                   : actors::draw_scenario(range.first, reader));
+    std::cout << swarm_file_of(
+        flags.draws_pipelines(range.first) ? actors::draw_pipelines(range.first)
+        : flags.draws_search(range.first)  ? actors::draw_search(range.first)
+                                           : actors::draw_scenario(range.first, reader));
     return exit_success;
   }
   work_has_begun();
@@ -82,6 +88,7 @@ int run_fault_simulator(const fault_simulator_flags& flags) {
   const auto simulate = [&](std::uint64_t seed) {
     if (flags.draws_pipelines(seed))
       return actors::simulate_pipelines(actors::draw_pipelines(seed));
+    if (flags.draws_search(seed)) return actors::simulate_search(actors::draw_search(seed));
     return actors::simulate_scenario(actors::draw_scenario(seed, reader));
   };
   actors::simulate_seeds(range, simulate, [&](const actors::seed_report& report) {
@@ -124,10 +131,15 @@ void add_simulate(CLI::App& program, int& status) {
       command
           .add_flag("--federations", flags->federations, "Draw hubs and sites instead of swarms")
           ->excludes(timeout);
+  auto* pipelines = command
+                        .add_flag("--pipelines", flags->pipelines,
+                                  "Draw a split model for every seed, not only for every 25th")
+                        ->excludes(federations);
   command
-      .add_flag("--pipelines", flags->pipelines,
-                "Draw a split model for every seed, not only for every 25th")
-      ->excludes(federations);
+      .add_flag("--searches", flags->searches,
+                "Draw a shared search for every seed, not only for every 50th")
+      ->excludes(federations)
+      ->excludes(pipelines);
   command.add_flag("--swarm-file", flags->swarm_file, "Print the swarm file of --seed, and stop")
       ->needs(seed)
       ->excludes(json)

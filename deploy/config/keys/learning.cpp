@@ -164,29 +164,10 @@ void add_steps(std::vector<key>& all) {
                [](auto& s) -> decltype(&s.weight_decay) { return &s.weight_decay; }));
 }
 
-/// Words, of which those that name a file beside the swarm file stand for that.
-value<std::vector<std::string>> command() {
-  auto how = list(text(4'096, true), 1, 1'000);
-  how.type = "list of paths";  // each machine's own
-  how.read = [read = how.read](const node& from, const std::filesystem::path& folder,
-                               std::vector<std::string>& into) {
-    auto wrong = read(from, folder, into);
-    for (auto& word : into) {
-      std::error_code none;
-      const auto file = folder / word;
-      if (!word.empty() && std::filesystem::is_regular_file(file, none)) {
-        word = std::filesystem::absolute(file, none).lexically_normal().string();
-      }
-    }
-    return wrong;
-  };
-  return how;
-}
-
 void add_work(std::vector<key>& all) {
   constexpr auto member = &swarm_options::strategy;
   all.push_back(held_key({"strategy.command", set_by::file, hold::on_resume, scope::training},
-                         command(),
+                         command_words(),
                          "The training program and its arguments, such as `[python3, train.py]`. "
                          "It provides its own model and data, and is started once per node. File "
                          "names are looked up in the folder of the swarm file.",

@@ -146,11 +146,11 @@ void add_round_closing(std::vector<key>& all) {
                real<double>({0, 1, true}),
                "Client sampling: the fraction of the nodes that takes part in each round.",
                [](auto& o) { return &o.rounds.sample; }));
-  all.push_back(
-      make_key({"rounds.until_loss_below", set_by::anybody, hold::free, scope::training},
-               real<double>({0, std::numeric_limits<double>::max()}),
-               "The run stops when the loss falls below this value. 0 disables the check.",
-               [](auto& o) { return &o.rounds.until_loss_below; }));
+  all.push_back(make_key(
+      {"rounds.until_loss_below", set_by::anybody, hold::free, scope::training},
+      real<double>({-std::numeric_limits<double>::max(), std::numeric_limits<double>::max()}),
+      "The run stops when the loss falls below this value. 0 disables the check.",
+      [](auto& o) { return &o.rounds.until_loss_below; }));
   all.push_back(make_key(
       {"rounds.until_accuracy", set_by::anybody, hold::free, scope::training}, fraction<double>(),
       "The run stops when the accuracy reaches this value. 0 disables the check.",

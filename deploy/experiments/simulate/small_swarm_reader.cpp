@@ -30,7 +30,9 @@ actors::settings_reader small_swarm_reader() {
 std::string swarm_file_of(const actors::scenario& drawn) {
   std::string text =
       "# starling simulate --seed " + std::to_string(drawn.seed) +
-      (drawn.options.split.enabled() ? " --pipelines\n# Not in this file: the text.\n" : "\n");
+      (drawn.options.split.enabled()         ? " --pipelines\n# Not in this file: the text.\n"
+       : drawn.options.needs_shared_search() ? " --searches\n# Not in this file: the objective.\n"
+                                             : "\n");
   if (drawn.on_hosts())
     text += "# The simulator runs the hosts apart; `starling run` runs all in one process.\n";
   for (const auto& fault : actors::faults_outside_file(drawn)) {

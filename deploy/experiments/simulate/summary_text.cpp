@@ -55,7 +55,9 @@ std::string seed_text(const actors::seed_report& report) {
   if (!report.trace.empty()) text += labelled_list("  trace", {report.trace});
   if (report.failed())
     text += labelled_list("  to repeat", {"starling simulate --seed " + seed +
-                                          (report.topology == "pipelines" ? " --pipelines" : "")});
+                                          (report.topology == "pipelines" ? " --pipelines"
+                                           : report.topology == "search"  ? " --searches"
+                                                                          : "")});
   return text + '\n';
 }
 

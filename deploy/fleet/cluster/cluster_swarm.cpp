@@ -246,7 +246,8 @@ class swarm_adapter {
     });
     for (const auto& [name, path] : inputs_of(readers)) {
       if (path.empty() || find_key(name) == nullptr || !states(name.c_str()) ||
-          name == "script.file" || name == "checkpoint.path" || name == "strategy.command")
+          name == "script.file" || name == "checkpoint.path" || name == "strategy.command" ||
+          name == "objective.command")
         continue;
       if (auto why = why_unusable(name, path); !why.empty()) return error_at(file_, name, why);
     }
@@ -290,8 +291,8 @@ class swarm_adapter {
     // The engine brings every host back, so going on without one would only lose its rounds.
     const auto& rounds = options_.rounds;
     const auto sites = std::ranges::count_if(options_.hosts.list, &host_options::is_site);
-    if (options_.hosts.needs_majority() && rounds.quorum >= 1 && sites > 1 &&
-        rounds.mode == round_mode::synchronous && options_.hosts.backup_roots.empty())
+    if (options_.hosts.needs_majority() && !options_.has_shared_search() && rounds.quorum >= 1 &&
+        sites > 1 && rounds.mode == round_mode::synchronous && options_.hosts.backup_roots.empty())
       set("hosts.minimum", std::to_string(sites));
     if (saves(options_)) file_.positions.erase("checkpoint.path");
   }
@@ -319,7 +320,10 @@ messages::result<cluster_swarm, config_error> swarm_for_cluster(const swarm_requ
   auto file = read_swarm_file(request.file, request.overrides);
   if (!file) return messages::failure{file.error()};
   const auto script = file->options.script.file;
+  std::vector<std::string> command;
   if (request.engine == engine_kind::kubernetes) {
+    if (const auto* program = std::get_if<objective::process>(&file->options.objective))
+      command = program->command;
     auto overrides = request.overrides;
     for (auto& one : overrides) {
       if (find_key(one.key)->type == "path") one.value = path_on_host(one.value, request.engine);
@@ -329,7 +333,9 @@ messages::result<cluster_swarm, config_error> swarm_for_cluster(const swarm_requ
     file = read_swarm_document(*std::move(document), file->name, claim_mount, overrides);
     if (!file) return messages::failure{file.error()};
   }
-  return swarm_adapter(request, *std::move(file)).adapt(script);
+  auto made = swarm_adapter(request, *std::move(file)).adapt(script);
+  if (made) made->command = std::move(command);
+  return made;
 }
 
 messages::result<std::string, config_error> with_addresses(

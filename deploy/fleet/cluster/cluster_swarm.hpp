@@ -30,6 +30,8 @@ struct cluster_swarm {
   swarm_options options;
   std::filesystem::path script{};  ///< Here; empty: there is none.
   std::vector<std::string> warnings{};
+  /// `objective.command` as it is here, where the hosts need copies of its files; else empty.
+  std::vector<std::string> command{};
 };
 
 /// The swarm as its hosts are to run it. Where the file does not say otherwise, they wait for each

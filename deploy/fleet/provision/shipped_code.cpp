@@ -42,14 +42,12 @@ bool is_name_of_host_file(const fs::path& name) {
          std::ranges::any_of(host_files, [&](const host_file& one) { return first == one.name; });
 }
 
-}  // namespace
-
-messages::result<std::vector<archived_file>, std::string> read_code(
-    const fs::path& script, const std::vector<std::string>& includes, const fs::path& prefix) {
+/// `names` and `includes` begin in the folder of `script`.
+messages::result<std::vector<archived_file>, std::string> read_files(
+    const fs::path& script, std::set<fs::path> names, const std::vector<std::string>& includes,
+    const fs::path& prefix) {
   constexpr std::size_t bytes_max = std::size_t{16} << 20U;
   constexpr std::size_t name_max = 100;
-  if (const auto source = read_whole(script); !source) return messages::failure{source.error()};
-  auto names = code_of_script(script);
   for (const auto& one : includes) {
     if (auto why = add_included(script, one, names); !why.empty())
       return messages::failure{"--include: " + why};
@@ -80,7 +78,37 @@ messages::result<std::vector<archived_file>, std::string> read_code(
   return files;
 }
 
+}  // namespace
+
+messages::result<std::vector<archived_file>, std::string> read_code(
+    const fs::path& script, const std::vector<std::string>& includes, const fs::path& prefix) {
+  if (const auto source = read_whole(script); !source) return messages::failure{source.error()};
+  return read_files(script, code_of_script(script), includes, prefix);
+}
+
+messages::result<std::vector<archived_file>, std::string> read_command_files(
+    const fs::path& swarm_file, const std::vector<std::string>& command,
+    const std::vector<std::string>& includes) {
+  std::set<fs::path> names;
+  for (const fs::path word : command) {
+    std::error_code missing;
+    if (!word.is_absolute() || !is_regular_file(word, missing)) continue;
+    const auto below = path_below(swarm_file, word);
+    if (below.empty()) continue;
+    for (const auto& file : code_of_program(word)) names.insert(below.parent_path() / file);
+  }
+  return read_files(swarm_file, std::move(names), includes, {});
+}
+
 messages::result<fleet, std::string> with_code(fleet f, const code_choice& chosen) {
+  if (const auto* program = std::get_if<objective::process>(&f.swarm.objective)) {
+    if (!chosen.script.empty())
+      return messages::failure{"--script: the swarm file names a program in objective.command"};
+    auto files = read_command_files(f.swarm_path, program->command, chosen.includes);
+    if (!files) return messages::failure{files.error()};
+    f.code = *std::move(files);
+    return f;
+  }
   const auto named = f.swarm.script.file;
   const fs::path script = chosen.script.empty() ? named : fs::path(chosen.script);
   const auto below =

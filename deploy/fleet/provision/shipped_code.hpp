@@ -25,6 +25,12 @@ messages::result<std::vector<archived_file>, std::string> read_code(
     const std::filesystem::path& script, const std::vector<std::string>& includes,
     const std::filesystem::path& prefix = {});
 
+/// The files of a command that lie in the swarm file's folder, what they import, and `includes`.
+/// Errors: as above.
+messages::result<std::vector<archived_file>, std::string> read_command_files(
+    const std::filesystem::path& swarm_file, const std::vector<std::string>& command,
+    const std::vector<std::string>& includes);
+
 /// The fleet with its `code`: that of `chosen.script`, which the swarm file then names too, or else
 /// that of `script.file` if it lies in the swarm file's folder. Errors: as above.
 messages::result<fleet, std::string> with_code(fleet f, const code_choice& chosen);

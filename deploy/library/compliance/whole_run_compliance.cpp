@@ -16,7 +16,7 @@ void whole_run::announce_compliance() {
   for (const auto& warning : plan.warnings) tell(run_news::kind::warning, warning);
   if (options_.compliance.log_access && !ready_.data.train && !ready_.run.program) {
     tell(run_news::kind::warning,
-         ready_.run.objective
+         ready_.run.best_wins()
              ? "compliance.log_access has no effect: this run minimises a function, without data"
              : "compliance.log_access records when the nodes train and evaluate, but not what "
                "they load: Starling does not read their data");

@@ -72,7 +72,7 @@ std::string input_text(const std::filesystem::path& output, const input_place& i
 std::vector<input_place> inputs_of(const swarm_options& options) {
   std::vector<input_place> all{{"the swarm file", options.source_file}};
   for (const key& one : keys()) {
-    const bool is_command = one.path == "strategy.command";
+    const bool is_command = one.path == "strategy.command" || one.path == "objective.command";
     const auto text = one.is_place() || is_command ? one.write(options) : std::nullopt;
     if (!text) continue;
     const auto value = parse_document(*text, one.path);

@@ -14,6 +14,11 @@ namespace {
 
 constexpr std::string_view rules = "aggregation";  // the one section whose other keys go with all
 
+constexpr auto keys_of_all_kinds = std::to_array<std::string_view>(
+    {"adversaries.count", "adversaries.nodes", "adversaries.from_round", "adversaries.claims",
+     "objective.variables", "objective.constraints", "objective.evaluations",
+     "objective.time_limit", "objective.target", "objective.shared"});
+
 [[noreturn]] void refuse(const extension& kind, const std::string& why) {
   throw std::invalid_argument(kind.section + " kind '" + kind.name + "': " + why);
 }
@@ -163,9 +168,7 @@ void add_to_table(std::vector<key>& all, const extension_list& kinds) {
     if (kind->own_section) add_section(all, *kind);
     add_choice(chooser_of(all, *kind), kind);
     for (key& one : all) {
-      const bool all_have_it = one.path == "adversaries.count" || one.path == "adversaries.nodes" ||
-                               one.path == "adversaries.from_round" ||
-                               one.path == "adversaries.claims";
+      const bool all_have_it = std::ranges::count(keys_of_all_kinds, one.path) > 0;
       const bool library_only = (kind->section != rules || one.name == "name") && !all_have_it;
       if (one.section == kind->section && !one.chooses() && library_only) hide(one, kind);
     }

@@ -81,28 +81,37 @@ void whole_run::find_own_checkpoint() {
   auto lenient = checkpoints_;
   lenient.accept_other_sites();
   const auto found = lenient.read(path);
-  if (!found || found->round.value >= options_.rounds.max ||
+  if (!found || (found->round.value >= options_.rounds.max && !options_.has_shared_search()) ||
       found->host != (wishes_.host ? wishes_.host->name : ""))
     return;
-  if (std::ranges::count(finished, found->note("nonce"), &finished_run::nonce) > 0) return;
+  // A shared search goes on if its budget has been raised.
+  const auto label_end = actors::run_label("", options_.last_round());
+  const auto has_finished = [&](const finished_run& one) {
+    return one.nonce == found->note("nonce") &&
+           (!options_.has_shared_search() || one.label.ends_with(label_end));
+  };
+  if (std::ranges::any_of(finished, has_finished)) return;
   wishes_.resume = path;
   recording_.resumed_from = path.string();
   if (wishes_.before_list_change) return;
-  tell(run_news::kind::remark, "the unfinished run in " + path.string() +
-                                   " continues after round " + std::to_string(found->round.value) +
-                                   "; delete that file to begin anew");
+  tell(run_news::kind::remark,
+       "the unfinished run in " + path.string() + " continues" +
+           (options_.has_shared_search() ? ""
+                                         : " after round " + std::to_string(found->round.value)) +
+           "; delete that file to begin anew");
 }
 
 void whole_run::mark_finished(const run_result& result) const {
   constexpr std::size_t runs_max = 1000;
   const auto& path = options_.checkpoint.path;
   if (!options_.checkpoint.automatic || path.empty() || !result.succeeded()) return;
-  finished_run ended{"-", actors::run_label(result.run_id, options_.rounds.max)};
+  finished_run ended{"-", actors::run_label(result.run_id, options_.last_round())};
   if (std::error_code missing; is_regular_file(path, missing)) {
     auto lenient = checkpoints_;
     lenient.accept_other_sites();
     const auto last = lenient.read(path);
-    if (last && last->round.value < options_.rounds.max && !last->note("nonce").empty())
+    if (last && (last->round.value < options_.rounds.max || options_.has_shared_search()) &&
+        !last->note("nonce").empty())
       ended.nonce = last->note("nonce");
   }
   if (ended.nonce == "-" && !wishes_.host) return;
@@ -204,6 +213,12 @@ std::string whole_run::compare_inputs(const actors::checkpoint& saved) const {
       fingerprints_.change_since(input_fingerprints::read(saved.note(fingerprints_note)));
   if (!change) return {};
   const auto text = *change + " since round " + std::to_string(saved.round.value);
+  if (options_.has_shared_search()) {
+    tell(run_news::kind::warning,
+         *change + " since the checkpoint, whose values are kept; to begin anew, delete it",
+         {run_cause::code_warning});
+    return {};
+  }
   if (saved.round.value >= options_.rounds.max) return text + ", which was the last";
   if (!options_.script.enabled()) return {};  // the run compares the rows that it reads itself
   tell(run_news::kind::warning, text + "; the run goes on from the model of that round",

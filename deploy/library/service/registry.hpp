@@ -83,6 +83,9 @@ struct registry {
   module_hook<std::unique_ptr<run_service>(run_state&, actors::plug_ins&,
                                            const class checkpoint_store&)>
       prepare_split{"split"};
+  module_hook<std::unique_ptr<run_service>(run_state&, actors::plug_ins&,
+                                           const class checkpoint_store&)>
+      prepare_search{"workloads"};
 
   module_hook<actors::plan(const swarm_options&, const actors::plug_ins&)> plan_program{"programs"};
   module_hook<void(run_state&, const actors::plug_ins&)> install_program{"programs"};

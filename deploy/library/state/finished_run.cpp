@@ -26,7 +26,8 @@ bool same_run(const swarm_options& a, const swarm_options& b) {
     return std::tie(r.max, r.until_loss_below, r.until_accuracy, r.until_return, r.patience,
                     r.min_delta);
   };
-  return swarm_identity(a) == swarm_identity(b) && ends(a.rounds) == ends(b.rounds);
+  return swarm_identity(a) == swarm_identity(b) && ends(a.rounds) == ends(b.rounds) &&
+         a.search.evaluations == b.search.evaluations && a.search.target == b.search.target;
 }
 
 /// None where it cannot be read, or is not encrypted as this run would encrypt it.
@@ -66,7 +67,7 @@ std::optional<std::string> finished_by_report(const swarm_options& options,
 
 std::optional<actors::checkpoint> checkpoint_of_last_round(const swarm_options& options,
                                                            const std::filesystem::path& file) {
-  if (options.program.enabled()) return std::nullopt;
+  if (options.program.enabled() || options.has_shared_search()) return std::nullopt;
   auto store = checkpoint_store::of(options);
   if (!store) return std::nullopt;
   store->stream_states(options);

@@ -145,6 +145,15 @@ input_fingerprints fingerprint_inputs(const swarm_options& options, const proces
     for (const auto& file : code_of_script(options.script.file)) code.add(folder / file);
     now.script = code.digest();
   }
+  if (const auto* program = std::get_if<objective::process>(&options.objective)) {
+    file_hasher code(keyed, {});
+    for (std::size_t i = 0; i < std::min<std::size_t>(2, program->command.size()); ++i) {
+      const fs::path word = program->command[i];  // the program, or an interpreter and its script
+      if (!word.is_absolute()) continue;
+      for (const auto& file : code_of_program(word)) code.add(word.parent_path() / file);
+    }
+    now.script = code.digest();
+  }
   const bool is_sensitive = options.privacy.enabled() || !own.host.empty();
   if (is_sensitive && !has_key) return now;
   file_hasher data(keyed, {own.report, options.checkpoint.path});

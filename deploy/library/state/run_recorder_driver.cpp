@@ -193,7 +193,7 @@ void run_recorder::log_access(const actors::prepared& ready) {
   const bool has_nodes = host == nullptr || (host->nodes > 0 && host->role != host_role::observer);
   const bool has_test = ready.data.test && ready.data.test->size() > 0;
   const bool nodes_load =
-      has_nodes && !ready.data.train && !ready.run.objective && !ready.run.program;
+      has_nodes && !ready.data.train && !ready.run.best_wins() && !ready.run.program;
   access_.emplace(
       actors::data_access{process_user(), static_cast<std::uint64_t>(::getpid()),
                           options_.signer.host, accessed_source(ready, options_.data_source)},

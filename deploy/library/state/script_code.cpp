@@ -71,6 +71,10 @@ std::set<std::string> imported_names(std::string_view source) {
   return names;
 }
 
+std::set<fs::path> code_of_program(const fs::path& file) {
+  return file.extension() == ".py" ? code_of_script(file) : std::set{file.filename()};
+}
+
 std::set<fs::path> code_of_script(const fs::path& script) {
   const auto folder = fs::absolute(script).parent_path();
   std::set<fs::path> found;

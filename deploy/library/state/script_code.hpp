@@ -16,5 +16,7 @@ inline constexpr std::size_t script_files_max = 2000;
 /// A script, and the modules and packages in its folder that it imports, directly or not. The paths
 /// begin in that folder. It stops once there are more than `script_files_max`.
 std::set<std::filesystem::path> code_of_script(const std::filesystem::path& script);
+/// The same for a file of Python; of any other file, only its name.
+std::set<std::filesystem::path> code_of_program(const std::filesystem::path& file);
 
 }  // namespace starling::deploy

@@ -30,6 +30,19 @@ std::string last_part(std::string path) {
   return path.substr(path.rfind('/') + 1);
 }
 
+/// Without the folders of paths, which may move.
+std::string lasting_value(const key& one, const std::string& value, const swarm_options& options) {
+  if (one.type == "path") return last_part(value);
+  const auto* program = std::get_if<objective::process>(&options.objective);
+  if (program == nullptr || one.path != "objective.command") return value;
+  std::string words;
+  for (const auto& word : program->command) {
+    const bool is_path = word.starts_with('/') || word.starts_with("./");
+    words += (words.empty() ? "" : " ") + deploy::quoted(is_path ? last_part(word) : word);
+  }
+  return words;
+}
+
 }  // namespace
 
 std::string swarm_identity(const swarm_options& options) {
@@ -37,8 +50,7 @@ std::string swarm_identity(const swarm_options& options) {
   for (const key& one : keys()) {
     auto value = one.write(options);
     if (!value || one.holds == hold::free || holds_default(one, options)) continue;
-    if (one.type == "path") value = last_part(*value);
-    text += one.path + ": " + *value + '\n';
+    text += one.path + ": " + lasting_value(one, *value, options) + '\n';
   }
   for (const auto& host : options.hosts.list) {
     text += "host " + host.name + ' ' + std::to_string(host.nodes) + ' ' +
@@ -55,6 +67,7 @@ std::string first_swarm_identity(const swarm_options& options) {
   auto what = options;
   what.rounds.max = 1;
   what.rounds.until_loss_below = 0;
+  what.search.target.reset();
   what.rounds.patience = 0;
   what.rounds.min_delta = 0;
   what.hosts.agree_on_model = false;
@@ -102,7 +115,7 @@ actors::setting_map trajectory_settings(const swarm_options& options) {
   for (const key& one : keys()) {
     const auto value = one.write(options);
     if (!value || one.holds == hold::free || holds_default(one, options)) continue;
-    settings[one.path] = one.type == "path" ? last_part(*value) : *value;
+    settings[one.path] = lasting_value(one, *value, options);
   }
   for (const auto& host : options.hosts.list) {
     auto& list = settings["hosts.list"];

@@ -60,7 +60,7 @@ void prepare_restarts(run_state& state) {
 }
 
 void tally_updates(actors::plan& run) {
-  if (run.split || run.program || !run.home) return;
+  if (run.split || run.program || run.search || !run.home) return;
   using link = actors::update_tally::link;
   run.counters->updates = std::make_shared<actors::update_tally>(run.home);
   run.counters->updates->link_to = [links = run.between_hosts](std::size_t number) {

@@ -3,6 +3,7 @@
 
 #include "deploy/config/key.hpp"
 #include "deploy/config/keys/bounds.hpp"
+#include "deploy/modules/workloads/search_keys.hpp"
 
 // What is minimised, and the swarm optimizers that do it.
 
@@ -82,7 +83,9 @@ void add_objective(std::vector<key>& all) {
                            "the tour length of a travelling salesman problem in a TSPLIB file"},
       kind<objective::training_loss>{
           "training_loss",
-          "the model's loss on the training data, as a function of its parameters"}));
+          "the model's loss on the training data, as a function of its parameters"},
+      kind<objective::process>{"process",
+                               "any program, which reads a point and prints its value"}));
   all.push_back(held_key({"objective.name", set_by::request, hold::all_hosts, scope::training},
                          text(64, false), "The name of the benchmark function.", objective_of,
                          [](auto& f) -> decltype(&f.name) { return &f.name; }));
@@ -130,11 +133,12 @@ void add_objective(std::vector<key>& all) {
 }
 
 void add_particle_swarm(std::vector<key>& all) {
-  all.push_back(held_key({"strategy.particles", set_by::request, hold::on_resume, scope::training},
-                         whole<std::size_t>(0, 1'000'000),
-                         "The population size per node. 0 uses the optimizer's standard size.",
-                         strategy_of,
-                         [](auto& s) -> decltype(&s.work.particles) { return &s.work.particles; }));
+  all.push_back(held_key(
+      {"strategy.particles", set_by::request, hold::on_resume, scope::training},
+      whole<std::size_t>(0, 1'000'000),
+      "The population size per node, or of a shared search. 0 uses the optimizer's "
+      "standard size, and so does 1 in a shared search.",
+      strategy_of, [](auto& s) -> decltype(&s.work.particles) { return &s.work.particles; }));
   all.push_back(variant_key());
   using around = enum strategy::pso::neighbourhood;
   all.push_back(
@@ -290,6 +294,7 @@ std::vector<key> swarm_strategy_keys() {
 std::vector<key> objective_keys() {
   std::vector<key> all;
   add_objective(all);
+  add_search_keys(all);
   return all;
 }
 

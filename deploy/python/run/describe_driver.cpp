@@ -82,7 +82,9 @@ object description_of(const deploy::swarm_file& file, const std::string& host) {
   out.set("nodes", options.nodes);
   out.set("local_nodes", local_nodes(options, host));
   out.set("adversaries", adversaries_of(options));
-  out.set("rounds", options.rounds.max);
+  out.set("rounds", options.last_round());
+  out.set("evaluations", options.search.evaluations);
+  out.set("constraints", options.search.constraints);
   out.set("seed", options.seed);
   out.set("names_model", has_model_section(file));
   out.set("strategy", value_of_key(options, "strategy.kind"));

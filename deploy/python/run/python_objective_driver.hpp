@@ -2,13 +2,16 @@
 
 #include "deploy/python/object_driver.hpp"
 #include "deploy/python/run/run_errors_driver.hpp"
-#include "optimizers/objective.hpp"
+#include "optimizers/black_box.hpp"
 
 namespace starling::python {
 
-/// A Python function over a box: of many points at once where it is batched, an array of n × d in
-/// and n values out; else of one point.
-class python_objective final : public optimizers::objective {
+/// A Python function of an array over a box, or of a dict where the box is empty. A batched one
+/// gets an array of n × d, or a list of dicts. It returns a float, or a flat array with the outputs
+/// of each point in turn.
+///
+/// An `Exception` is a failed call; any other, such as KeyboardInterrupt, ends the run.
+class python_objective final : public optimizers::black_box {
  public:
   /// Wants the interpreter's lock, as nothing else here does.
   python_objective(object function, optimizers::search_space space, bool batched,
@@ -19,7 +22,16 @@ class python_objective final : public optimizers::objective {
   [[nodiscard]] double evaluate(std::span<const double> point) const override;
   void evaluate_all(std::span<const double> points, std::span<double> values) const override;
 
+  [[nodiscard]] optimizers::outputs call(const optimizers::trial& at) const override;
+  [[nodiscard]] bool takes_batches() const override { return batched_; }
+  [[nodiscard]] std::vector<optimizers::outputs> call_all(
+      std::span<const optimizers::trial> batch) const override;
+
  private:
+  /// These two need the interpreter's lock.
+  [[nodiscard]] object argument_of(std::span<const optimizers::trial> batch) const;
+  [[nodiscard]] std::vector<double> numbers_for(const object& argument) const;
+
   shared_object function_;
   optimizers::search_space space_;
   bool batched_;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "deploy/config/editions.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/guest_seat_driver.hpp"
 #include "deploy/library/process/event_writer_driver.hpp"
@@ -207,7 +208,11 @@ object run(const object& arguments) {
   const run_arguments given(arguments);
   const auto told = std::make_shared<trouble>();
   try {
-    training t(given.file.options, plug_ins_of(given.options, told), {});
+    auto options = given.file.options;
+    auto own = plug_ins_of(given.options, told);
+    if (given.options.has("default_optimizer"))
+      deploy::choose_default_optimizer(options, deploy::use_of_swarm(own));
+    training t(std::move(options), std::move(own), {});
     set_up(t, given.options, told);
     if (given.seat || given.options.has("host")) t.as_host(given.host.name, given.host);
     if (given.options.has("on_handle")) {

@@ -52,7 +52,8 @@ class ProgressBar(Callback):
         self._drawn_at = 0.0
 
     def on_start(self, info: Mapping[str, Any]) -> None:
-        self._status = _Status(int(info.get("rounds", 0)))
+        self._status = (_Status(info["evaluations"], "evaluations") if info.get("evaluations")
+                        else _Status(int(info.get("rounds", 0))))
         in_cell = self._stream is None and _in_notebook()
         self._view = _Notebook() if in_cell else _Stream(self._stream or sys.stderr)
         self._draw()
@@ -78,8 +79,9 @@ class ProgressBar(Callback):
 class _Status:
     """How far a run has come. A resumed run does not begin with round 1."""
 
-    def __init__(self, total: int) -> None:
+    def __init__(self, total: int, unit: str = "round") -> None:
         self.total = total
+        self._unit = unit
         self.round = 0
         self.rounds_seen = 0
         self.outcome = ""
@@ -87,9 +89,11 @@ class _Status:
         self._started_at = time.monotonic()
 
     def record(self, figures: Mapping[str, Any]) -> None:
-        self.round = int(figures["round"])
-        self.rounds_seen += 1
+        before, self.round = self.round, int(figures.get(self._unit, self.round))
+        self.rounds_seen += (self.round - before if self.rounds_seen
+                             else max(1, self.round // max(1, int(figures["round"]))))
         self._metrics.update(measured(figures))  # not every round is evaluated
+        self._metrics.pop(self._unit, None)
 
     def fraction(self) -> float:
         return min(1.0, self.round / self.total) if self.total else 0.0
@@ -98,7 +102,8 @@ class _Status:
         """The most important first."""
         names = [name for name in _FIRST if name in self._metrics]
         names += [name for name in self._metrics if name not in _FIRST and name not in _HIDDEN]
-        return [f"round {self.round}" + (f"/{self.total}" if self.total else ""), self._time(),
+        return [f"{self._unit} {self.round}" + (f"/{self.total}" if self.total else ""),
+                self._time(),
                 *(f"{_printable(name)} {self._metrics[name]:.4g}" for name in names)]
 
     def _time(self) -> str:

@@ -47,6 +47,11 @@ class Result:
         personal: With `strategy.personal`, the result of each node of this process, by number.
         swarm_model: With `hosts.agree_on_model`, the model that all hosts have agreed on, with
             their pooled loss and accuracy.
+        point: The best point of a shared search, by name. `figures["search"]` has its constraints
+            and the counts of calls.
+        evaluations: All calls of a shared search, as columns for `pandas.DataFrame`: "status",
+            "value", each constraint, each variable and "run_seconds". Empty on other hosts than
+            the first.
     """
 
     loss: float
@@ -57,6 +62,8 @@ class Result:
     _dtypes: dict[str, str] = dataclasses.field(default_factory=dict, repr=False)  # by name
     personal: dict[int, Result] = dataclasses.field(default_factory=dict, repr=False)
     swarm_model: Result | None = dataclasses.field(default=None, repr=False)
+    point: dict[str, Any] = dataclasses.field(default_factory=dict, repr=False)
+    evaluations: dict[str, Array] = dataclasses.field(default_factory=dict, repr=False)
 
     def __repr__(self) -> str:
         return f"Result({', '.join(f'{name}={text}' for name, text in self._summary().items())})"
@@ -75,6 +82,8 @@ class Result:
         return {**{name[:40]: f"{value:.4g}" for name, value in numbers.items() if value == value},
                 **{name: str(figures[name]) for name in ("rounds", "nodes", "stopped_by")
                    if name in figures},
+                **({"evaluations": str(figures["search"]["evaluations"]),
+                    "point": f"{self.point!r:.200}"} if self.point else {}),
                 "parameters": str(sum(one.size for one in self.parameters)),
                 **({"warnings": str(len(figures["warnings"]))} if figures.get("warnings") else {})}
 

@@ -10,13 +10,16 @@ from starling import callbacks as _callbacks
 from starling._gymnasium import adapters_for
 from starling._members import settings
 from starling._members.keywords import reject_unknown, whole_number
-from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_bounds, read_options
+from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_options
 from starling._members.run import Run, Warner
-from starling.client import Array, Config, NumPyClient, Parameters
+from starling._search.search import Search
+from starling.client import Config, NumPyClient, Parameters
 from starling.result import Result
 from starling.running import RunningSwarm
 
 if TYPE_CHECKING:
+    from datetime import timedelta
+
     from typing_extensions import Unpack
 
     from starling._members.keyword_types import HostKeywords, Sections
@@ -30,7 +33,9 @@ Callback = Callable[[Mapping[str, Any]], None]
 _SWARM = ("file", *settings.SHORTCUTS, *settings.SECTIONS)
 _TRAIN = ("client", "rounds", *RUN_KEYWORDS, "host", *HOST_KEYWORDS)
 _MINIMISE = ("objective", "low", "high", "batched", "rounds", "on_round", "threads", "callbacks",
-             "progress", "start")
+             "progress", "start", "variables", "constraints", "evaluations", "time_limit", "target",
+             "processes", "on_news", "virtual_time", "report", "metrics", "resume", "start_from",
+             "signing_key", "events", "background_checkpoints", "host", *HOST_KEYWORDS)
 _LEARN = ("environment", *(name for name in _TRAIN if name != "client"))
 _JOIN = ("client", *RUN_KEYWORDS, *(name for name in HOST_KEYWORDS if name != "key"))
 
@@ -214,49 +219,68 @@ class Swarm:
                 raise ValueError("environment: pass one, or set environment.kind")
         return run.execute(None, environment if callable(environment) else None)
 
-    def minimise(self, objective: Callable[[Array], Any], low: Sequence[float],
-                 high: Sequence[float], *, batched: bool = False, rounds: int | None = None,
+    def minimise(self, objective: Callable[[Any], Any] | Sequence[str] | None = None,
+                 low: Sequence[float] | None = None, high: Sequence[float] | None = None, *,
+                 batched: bool = False, rounds: int | None = None,
                  on_round: Callback | None = None, threads: int = 0,
                  callbacks: Sequence[_callbacks.Callback] = (), progress: bool | None = None,
-                 start: Sequence[float] | None = None, **unknown: Any) -> Result:
-        """Searches for the minimum of a function within bounds.
+                 start: Sequence[float] | Mapping[str, Any] | None = None,
+                 variables: Mapping[str, Any] | None = None,
+                 constraints: Sequence[str] | None = None, evaluations: int | None = None,
+                 time_limit: float | str | timedelta | None = None, target: float | None = None,
+                 processes: bool = False, **options: Any) -> Result:
+        """Searches for the minimum of a function or a program.
 
-        The section `strategy` names the optimizer; the default is a particle swarm.
+        The section `strategy` names the optimizer. The default is CMA-ES in edition 2, and with
+        `variables`, `constraints`, `evaluations` or `time_limit`; otherwise a particle swarm.
+        A call that raises an `Exception` or returns NaN has failed, and the search goes on. If
+        all calls fail, the first exception is raised here.
 
         Args:
-            objective: Takes a point, an array of d numbers, and returns its value.
+            objective: Takes a point and returns its value. The point is an array of d numbers, or
+                with `variables` a dict. A list is a program and its arguments, as in
+                `objective.command`. Default: what the section `objective` names.
             low: The lower bound of each coordinate.
             high: The upper bound of each coordinate.
-            batched: `objective` takes n × d numbers and returns n values.
+            batched: `objective` takes n × d numbers, or a list of dicts, and returns n values.
             rounds: Overrides `rounds.max`.
             on_round: Called with each round's entry of the history.
-            threads: How many nodes work at the same time; 0: one for each core.
+            threads: How many calls run at the same time; 0: one for each core.
             callbacks: Instances of `starling.callbacks.Callback`.
             progress: Whether to show a progress bar. Default: in terminals and notebooks.
             start: A point to start from; overrides `objective.start`.
-            **unknown: Rejected, with a suggestion.
+            variables: Instead of `low` and `high`, for each name: `(low, high)`,
+                `(low, high, "logarithmic")`, `(low, high, "integer")`, a `range`, a list of
+                choices, a fixed value, or a dict as in `objective.variables`.
+            constraints: The names of further outputs, none of which is above 0 at a feasible
+                point. `objective` then returns the value and these in order, or a dict with
+                "value" and these.
+            evaluations: The exact number of calls.
+            time_limit: A call that takes more seconds has failed.
+            target: The search ends after a round that reaches this value.
+            processes: Each worker is a forked process. Python code then uses several cores, a
+                crash is a failed call, and `time_limit` ends a call in any code.
+            **options: The keywords of `train`, except those for clients.
 
         Returns:
-            The lowest value found as `loss`, and its point as `parameters[0]`.
+            The lowest value found as `loss`, and its point as `parameters[0]`. A shared search
+            also has `point` and `evaluations`.
 
         Raises:
             TypeError: A keyword is unknown.
             ValueError: A setting or a bound is wrong.
-            RunFailed: The run ended before its work was done.
+            RunFailed: The run ended before its work was done, or no point was feasible.
         """
-        reject_unknown("minimise", unknown, _MINIMISE, dict.fromkeys(_SWARM, "Swarm"))
-        options = read_options(dict(on_round=on_round, threads=threads, callbacks=callbacks,
-                                    progress=progress), False)
-        if not callable(objective):
-            raise TypeError(f"objective: expected a function, found {objective!r:.60}")
-        options.native.update(objective=objective, batched=bool(batched),
-                              bounds=read_bounds(low, high))
-        chosen = self._file is not None or "strategy" in self._sections
-        more: dict[str, Any] = {} if chosen else {"strategy": {"kind": "pso"}}
-        if start is not None:
-            more["objective"] = {"start": [float(x) for x in start]}
-        text = self._text(rounds, more)
-        return Run(text, self._file or "", options, self._rule).execute(None)
+        reject_unknown("minimise", options, _MINIMISE, dict.fromkeys(_SWARM, "Swarm"))
+        checked = read_options(dict(on_round=on_round, threads=threads, callbacks=callbacks,
+                                    progress=progress, **options), False)
+        search = Search(objective, low, high, variables, start, dict(
+            constraints=constraints, evaluations=evaluations, time_limit=time_limit, target=target))
+        if self._file is None and "strategy" not in self._sections:
+            checked.native["default_optimizer"] = True
+        text = self._text(rounds, {"objective": search.section or None})
+        return search.execute(Run(text, self._file or "", checked, self._rule), bool(batched),
+                              bool(processes))
 
     def describe(self, *, parameters: int | None = None, threads: int = 0) -> dict[str, Any]:
         """Estimates the memory of a run without allocating it, as `starling describe` does.

@@ -105,12 +105,12 @@ messages::result<value_grid, std::string> to_grid(const json& root) {
 
 }  // namespace
 
-recorded_objective record(const optimizers::objective& what) {
+recorded_objective record(const optimizers::objective& what, bool may_evaluate) {
   recorded_objective out{std::string(what.name()), what.dimension(), what.minimum(), {}, {}};
   if (const auto* tour = dynamic_cast<const optimizers::tours*>(&what)) {
     const auto places = tour->coordinates();
     if (places.size() <= 2 * cities_max) out.cities.assign(places.begin(), places.end());
-  } else if (what.dimension() == 2) {
+  } else if (what.dimension() == 2 && may_evaluate) {
     out.grid = sampled(what);
   }
   return out;

@@ -38,9 +38,9 @@ struct recorded_objective {
 inline constexpr std::size_t grid_side_max = 128;
 inline constexpr std::size_t cities_max = 20'000;
 
-/// Evaluates a function of two coordinates 64 × 64 times. More than `cities_max` cities are left
-/// out.
-recorded_objective record(const optimizers::objective& what);
+/// `may_evaluate`: a function of two coordinates is evaluated 64 × 64 times. More than `cities_max`
+/// cities are left out.
+recorded_objective record(const optimizers::objective& what, bool may_evaluate = true);
 
 /// One JSON object: {"name","dimension","minimum"}, of two coordinates also
 /// {"low","high","columns","rows","values"}, of tours {"cities"}. What is not finite becomes null.

@@ -26,6 +26,8 @@ struct report_input {
   std::string diagnosis{};
   /// More files that belong to the model, by name.
   std::map<std::string, std::string> beside_model{};
+  /// Draws the page of release 9fc7fca9, so that one which it has redrawn still verifies.
+  bool has_earlier_layout = false;
 };
 
 }  // namespace starling::deploy

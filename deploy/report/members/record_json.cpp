@@ -19,7 +19,7 @@ signed_result record_in(const nlohmann::json& object) {
   object.at("rounds").get_to(record.rounds);
   object.at("best_round").get_to(record.best_round);
   const auto ending = object.at("stopped_by").get<std::string>();
-  constexpr auto last = static_cast<std::uint8_t>(stop_reason::no_agreement);
+  constexpr auto last = static_cast<std::uint8_t>(last_stop_reason);
   while (record.stopped_by < last &&
          to_string(static_cast<stop_reason>(record.stopped_by)) != ending)
     ++record.stopped_by;

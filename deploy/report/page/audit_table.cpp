@@ -25,10 +25,16 @@ struct audit_row {
   std::uint64_t count = 0;
 };
 
-std::string measured(const audit_record& r) {
+std::string measured(const audit_record& r, bool tells_close_numbers_apart) {
   if (r.measured == 0 && r.limit == 0) return "<td></td><td></td>";
-  return "<td>" + escaped(describe(measure::real, r.measured)) + "</td><td>" +
-         escaped(describe(measure::real, r.limit)) + "</td>";
+  auto found = describe(measure::real, r.measured);
+  auto limit = describe(measure::real, r.limit);
+  if (tells_close_numbers_apart && found == limit && r.measured != r.limit &&
+      std::isfinite(r.measured - r.limit)) {
+    found = optimizers::shortest_text(r.measured);
+    limit = optimizers::shortest_text(r.limit);
+  }
+  return "<td>" + escaped(found) + "</td><td>" + escaped(limit) + "</td>";
 }
 
 /// Those that are only stale come last: asynchronous rounds have one for nearly every peer.
@@ -96,7 +102,7 @@ std::string not_needed(const run_result& result) {
 
 }  // namespace
 
-std::string audit_figure(const run_result& result) {
+std::string audit_figure(const run_result& result, bool tells_close_numbers_apart) {
   if (result.audit.empty()) return "";
   const std::vector<audit_row> rows = most_frequent(result);
   const std::string caption =
@@ -120,7 +126,8 @@ std::string audit_figure(const run_result& result) {
     out += "<tr><td>" + escaped(node_label(result, r.peer.value)) + "</td><td>" +
            std::string(messages::to_string(r.why)) + "</td><td>" + escaped(printable(r.rule)) +
            "</td><td>" + grouped(rows[i].count) + "</td><td>" + std::to_string(r.round) +
-           "</td><td>" + escaped(node_name(result, r.by.value)) + "</td>" + measured(r) + "</tr>";
+           "</td><td>" + escaped(node_name(result, r.by.value)) + "</td>" +
+           measured(r, tells_close_numbers_apart) + "</tr>";
   }
   out += "</tbody></table></div>";
   if (const auto others = not_needed(result); !others.empty()) {

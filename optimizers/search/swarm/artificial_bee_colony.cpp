@@ -38,11 +38,52 @@ artificial_bee_colony::artificial_bee_colony(const population_task& task,
 }
 
 void artificial_bee_colony::advance() {
+  advance_directly(*this, *what_);
+}
+
+point_batch artificial_bee_colony::ask() {
+  const std::size_t n = sources();
+  if (are_onlookers_out_) {
+    weigh_sources();
+    for (std::size_t bee = n; bee < random_.size(); ++bee) send_onlooker(bee);
+    return {std::span(trials_).subspan(n * dimension_), std::span(trial_values_).subspan(n)};
+  }
   if (evaluations_ > 0) adopt();
-  employed();
-  onlookers();
+  for (std::size_t bee = 0; bee < n; ++bee) send_employed(bee, evaluations_ == 0);
+  return {std::span(trials_).first(n * dimension_), std::span(trial_values_).first(n)};
+}
+
+bool artificial_bee_colony::tell() {
+  const std::size_t n = sources();
+  if (are_onlookers_out_) {
+    for (std::size_t k = 0; k < choices_.size(); ++k) judge(choices_[k], n + k);
+  } else {
+    if (scout_ != nobody) values_[scout_] = worst_value;  // it is left, whatever comes
+    for (std::size_t i = 0; i < n; ++i) judge(i, i);
+  }
+  are_onlookers_out_ = !are_onlookers_out_ && !choices_.empty();
+  if (are_onlookers_out_) return false;
   choose_scout();
   evaluations_ += random_.size();
+  return true;
+}
+
+std::span<const double> artificial_bee_colony::ask_particle(std::size_t i, bool is_first) {
+  if (i < sources()) {
+    if (scout_ == nobody && in_vain_[i] > limit_) scout_ = i;
+    send_employed(i, is_first);
+  } else {
+    weigh_sources();
+    send_onlooker(i);
+  }
+  return row(trials_, i);
+}
+
+bool artificial_bee_colony::tell_particle(std::size_t i, double value) {
+  trial_values_[i] = value;
+  judge(i < sources() ? i : choices_[i - sources()], i);
+  if (scout_ == i) scout_ = nobody;
+  return ++evaluations_ % random_.size() == 0;
 }
 
 void artificial_bee_colony::adopt() {
@@ -57,38 +98,29 @@ void artificial_bee_colony::adopt() {
   if (scout_ == worst) scout_ = nobody;
 }
 
-void artificial_bee_colony::employed() {
-  const std::size_t n = sources();
-  for (std::size_t i = 0; i < n; ++i) {
-    if (evaluations_ == 0) {
-      std::ranges::copy(row(points_, i), row(trials_, i).begin());
-    } else if (scout_ == i) {
-      what_->space().draw(row(trials_, i), random_[i]);
-    } else {
-      try_beside(i, i);
-    }
+void artificial_bee_colony::send_employed(std::size_t bee, bool is_first) {
+  if (is_first) {
+    std::ranges::copy(row(points_, bee), row(trials_, bee).begin());
+  } else if (scout_ == bee) {
+    what_->space().draw(row(trials_, bee), random_[bee]);
+  } else {
+    try_beside(bee, bee);
   }
-  what_->evaluate_all(std::span(trials_).first(n * dimension_), std::span(trial_values_).first(n));
-  if (scout_ != nobody) values_[scout_] = worst_value;  // it is left, whatever comes
-  for (std::size_t i = 0; i < n; ++i) judge(i, i);
 }
 
-void artificial_bee_colony::onlookers() {
-  const std::size_t n = sources();
+void artificial_bee_colony::weigh_sources() {
   double sum = 0;
-  for (std::size_t i = 0; i < n; ++i) shares_[i] = sum += fitness(values_[i]);
-  for (std::size_t k = 0; k < choices_.size(); ++k) {
-    auto& random = random_[n + k];
-    const auto chosen = std::ranges::upper_bound(shares_, random.uniform() * sum);
-    const auto at = chosen == shares_.end()  // nothing has a value, or rounding
-                        ? random.below(n)
-                        : static_cast<std::uint64_t>(chosen - shares_.begin());
-    choices_[k] = static_cast<std::uint32_t>(at);
-    try_beside(choices_[k], n + k);
-  }
-  what_->evaluate_all(std::span(trials_).subspan(n * dimension_),
-                      std::span(trial_values_).subspan(n));
-  for (std::size_t k = 0; k < choices_.size(); ++k) judge(choices_[k], n + k);
+  for (std::size_t i = 0; i < sources(); ++i) shares_[i] = sum += fitness(values_[i]);
+}
+
+void artificial_bee_colony::send_onlooker(std::size_t bee) {
+  auto& random = random_[bee];
+  const auto chosen = std::ranges::upper_bound(shares_, random.uniform() * shares_.back());
+  const auto at = chosen == shares_.end()  // nothing has a value, or rounding
+                      ? random.below(sources())
+                      : static_cast<std::uint64_t>(chosen - shares_.begin());
+  choices_[bee - sources()] = static_cast<std::uint32_t>(at);
+  try_beside(static_cast<std::size_t>(at), bee);
 }
 
 void artificial_bee_colony::choose_scout() {

@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "optimizers/ask_and_tell.hpp"
 #include "optimizers/search/swarm/point_population.hpp"
 
 namespace starling::optimizers {
@@ -30,11 +31,16 @@ namespace starling::optimizers {
 ///
 /// Cost:  O(n (d + log n)) and n evaluations for a cycle.
 /// Paper: Karaboga, "An idea based on honey bee swarm for numerical optimization", TR06, 2005.
-class artificial_bee_colony final : public point_population {
+class artificial_bee_colony final : public point_population, public ask_and_tell {
  public:
   artificial_bee_colony(const population_task& task, const starling::strategy::bee_colony& options);
 
   void advance() override;
+  point_batch ask() override;
+  bool tell() override;
+  [[nodiscard]] std::size_t particles_max() const override { return random_.size(); }
+  std::span<const double> ask_particle(std::size_t i, bool is_first) override;
+  bool tell_particle(std::size_t i, double value) override;
   void exchange(state& s) override;
 
  private:
@@ -42,8 +48,9 @@ class artificial_bee_colony final : public point_population {
 
   [[nodiscard]] std::size_t sources() const { return values_.size(); }
   void adopt();
-  void employed();
-  void onlookers();
+  void send_employed(std::size_t bee, bool is_first);
+  void weigh_sources();
+  void send_onlooker(std::size_t bee);
   void choose_scout();
   void try_beside(std::size_t source, std::size_t bee);
   void judge(std::size_t source, std::size_t bee);
@@ -56,6 +63,7 @@ class artificial_bee_colony final : public point_population {
   std::vector<std::uint32_t> choices_;  ///< Shape: onlookers; the sources they chose.
   std::uint64_t scout_ = nobody;        ///< Whose bee is the scout of the next cycle.
   double adopted_;                      ///< The value of what was last taken over from a neighbour.
+  bool are_onlookers_out_ = false;      ///< Between the two batches of a cycle.
 };
 
 }  // namespace starling::optimizers

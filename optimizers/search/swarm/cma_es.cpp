@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 #include <numeric>
+#include <utility>
 
 #include "optimizers/search/swarm/covariance_eigen.hpp"
 
@@ -29,6 +30,32 @@ double mean_width(const search_space& space) {
 
 double squared_length(std::span<const double> v) {
   return std::inner_product(v.begin(), v.end(), v.begin(), 0.0);
+}
+
+constexpr double curved_share = 0.03;  ///< Of the width, at each side of the box.
+
+/// Maps any number into coordinate `j` of the box: unchanged inside, along a parabola near a side,
+/// and mirrored beyond it. A minimum on a side thus becomes a smooth one. Clamping there would
+/// teach the distribution steps that it has not drawn.
+double folded(const search_space& box, std::size_t j, double x) {
+  const double low = box.low[j];
+  const double high = box.high[j];
+  const double a = curved_share * (high - low);
+  if (x >= low + a && x <= high - a) return x;
+  if (!std::isfinite(x) || a == 0) return low;
+  const double width = high - low + 2 * a;
+  const double along = std::abs(std::remainder(x - low + a, 2 * width));
+  if (along < 2 * a) return low + along * along / (4 * a);
+  const double rest = width - along;
+  return rest < 2 * a ? high - rest * rest / (4 * a) : low - a + along;
+}
+
+/// A number that `folded` maps to `x`.
+double unfolded(const search_space& box, std::size_t j, double x) {
+  const double a = curved_share * (box.high[j] - box.low[j]);
+  if (x < box.low[j] + a) return box.low[j] - a + 2 * std::sqrt(a * (x - box.low[j]));
+  if (x > box.high[j] - a) return box.high[j] + a - 2 * std::sqrt(a * (box.high[j] - x));
+  return x;
 }
 
 /// (Σ w)² / Σ w².
@@ -72,6 +99,7 @@ cma_es::cma_es(const population_task& task, const starling::strategy::cma_es& op
       node_(task.node.value),
       samples_at_start_(samples_of(task)),
       initial_step_(options.step * mean_width(what_->space())),
+      is_shared_(task.is_shared),
       parameters_(dimension_, samples_at_start_) {
   const std::size_t d = dimension_;
   const auto& space = what_->space();
@@ -84,8 +112,10 @@ cma_es::cma_es(const population_task& task, const starling::strategy::cma_es& op
   for (auto* m : {&covariance_, &axes_}) m->resize(d * d);
   resize(samples_at_start_);
   begin();
-  starts_at_mean_ = !task.start.empty();
-  std::ranges::copy(task.start.doubles(), mean_.begin());
+  start_ = task.start;
+  std::ranges::copy(start_.doubles(), mean_.begin());
+  for (std::size_t j = 0; is_shared_ && j < start_.size(); ++j)
+    mean_[j] = unfolded(space, j, mean_[j]);
 }
 
 /// As many samples; those that are new have sources of their own.
@@ -108,6 +138,10 @@ void cma_es::resize(std::size_t samples) {
 void cma_es::begin() {
   sigma_ = initial_step_;
   what_->space().draw(mean_, random_[0]);
+  for (std::size_t j = 0; is_shared_ && j < dimension_; ++j) {  // away from the sides
+    const double middle = (what_->space().low[j] + what_->space().high[j]) / 2;
+    mean_[j] = middle + 0.8 * (mean_[j] - middle);
+  }
   for (auto* v : {&path_step_, &path_rank_one_, &covariance_, &axes_}) std::ranges::fill(*v, 0.0);
   for (std::size_t j = 0; j < dimension_; ++j) {
     covariance_[j * dimension_ + j] = initial_[j] * initial_[j];
@@ -125,45 +159,152 @@ double cma_es::deviation(std::size_t j) const {
 }
 
 void cma_es::advance() {
-  if (starts_at_mean_ && evaluations_ == 0) {  // no sample would fall on it
-    best_.evaluated(mean_, what_->evaluate(mean_));
-    ++evaluations_;
+  advance_directly(*this, *what_);
+}
+
+void cma_es::restart_if_stuck() {
+  if (std::exchange(stuck_, 0) == 0) return;
+  resize(std::min(2 * samples(), growth_max * samples_at_start_));
+  begin();
+  ++restarts_;
+}
+
+point_batch cma_es::ask() {
+  if (awaits_start()) return {start_.doubles(), std::span(values_).first(1)};
+  restart_if_stuck();
+  if (is_shared_) {
+    sample_in_pairs();
+  } else {
+    for (std::size_t i = 0; i < samples(); ++i) sample(row(steps_, i), row(points_, i), random_[i]);
   }
-  if (stuck_ != 0) {
-    resize(std::min(2 * samples(), growth_max * samples_at_start_));
-    begin();
-  }
-  for (std::size_t i = 0; i < samples(); ++i) sample(i);
   const auto told = std::ranges::min_element(heard_, {}, &candidate::value);
   if (told != heard_.end() && told->value < best_.own().value &&
       !(told->point == injected_.point)) {
     injected_ = *told;
     inject(*told, samples() - 1);
   }
-  what_->evaluate_all(points_, values_);
+  return {points_, values_};
+}
+
+bool cma_es::tell() {
+  if (awaits_start()) {
+    best_.evaluated(start_.doubles(), values_[0]);
+    ++evaluations_;
+    return false;
+  }
   evaluations_ += samples();
+  learn();
+  return true;
+}
+
+void cma_es::learn() {
   rank();
   ++generation_;
   update();
   stuck_ = stuck() ? 1 : 0;
 }
 
-/// m + σ B D z, brought back to the box.
-void cma_es::sample(std::size_t i) {
+std::span<const double> cma_es::ask_particle(std::size_t i, bool /*is_first*/) {
+  if (i >= waiting_.size()) waiting_.resize(i + 1);
+  // Samples that are several generations old make it unstable.
+  if (arrived_ == 0 && waiting_.size() > samples()) resize(waiting_.size());
+  auto& one = waiting_[i];
+  one.point.resize(dimension_);
+  one.step.assign(dimension_, 0);
+  one.mean = mean_;
+  one.sigma = sigma_;
+  one.restarts = restarts_;
+  if (start_.empty()) {
+    sample(one.step, one.point, random_[0]);
+  } else {
+    std::ranges::copy(std::exchange(start_, {}).doubles(), one.point.begin());
+  }
+  return one.point;
+}
+
+/// A sample of an earlier generation counts with the mean of two steps: the one that was drawn,
+/// which would repeat the last move, and that from the present mean, which would undo it.
+bool cma_es::tell_particle(std::size_t i, double value) {
+  const auto& one = waiting_[i];
+  best_.evaluated(one.point, value);
+  ++evaluations_;
+  if (one.restarts != restarts_) return false;
+  std::ranges::copy(one.point, row(points_, arrived_).begin());
+  const auto step = row(steps_, arrived_);
+  for (std::size_t j = 0; j < dimension_; ++j)
+    step[j] = (one.step[j] + (one.mean[j] - mean_[j] + one.sigma * one.step[j]) / sigma_) / 2;
+  if (one.mean != mean_) limit(step);
+  values_[arrived_] = value;
+  if (++arrived_ < samples()) return false;
+  arrived_ = 0;
+  learn();
+  restart_if_stuck();
+  return true;
+}
+
+void cma_es::sample(std::span<double> step, std::span<double> point,
+                    messages::random_source& random) {
+  for (double& z : scratch_) z = random.normal();
+  place(step, point, random);
+}
+
+/// m + σ B D z, brought back to the box; z is in `scratch_`.
+void cma_es::place(std::span<double> step, std::span<double> point,
+                   messages::random_source& random) {
   const std::size_t d = dimension_;
-  const auto step = row(steps_, i);
-  const auto point = row(points_, i);
-  for (std::size_t k = 0; k < d; ++k) scratch_[k] = lengths_[k] * random_[i].normal();
+  for (std::size_t k = 0; k < d; ++k) scratch_[k] *= lengths_[k];
   bool outside = false;
   for (std::size_t j = 0; j < d; ++j) {
     step[j] = std::inner_product(scratch_.begin(), scratch_.end(),
                                  axes_.begin() + static_cast<std::ptrdiff_t>(j * d), 0.0);
     point[j] = mean_[j] + sigma_ * step[j];
-    if (!what_->space().bring_back(j, point[j], random_[i])) continue;
+    if (is_shared_) point[j] = folded(what_->space(), j, point[j]);
+    if (!what_->space().bring_back(j, point[j], random)) continue;
     step[j] = (point[j] - mean_[j]) / sigma_;
     outside = true;
   }
   if (outside) limit(step);
+}
+
+/// Each odd sample mirrors the one before it, and up to d pairs in a row are orthogonal.
+void cma_es::sample_in_pairs() {
+  const std::size_t d = dimension_;
+  std::vector<double> directions;  // of length 1
+  std::vector<double> z(d);
+  for (std::size_t i = 0; i < samples(); i += 2) {
+    if (directions.size() == d * d) directions.clear();
+    for (double& x : z) x = random_[i].normal();
+    const double length = std::sqrt(squared_length(z));
+    for (auto other = directions.begin(); other != directions.end(); other += std::ssize(z)) {
+      const double along = std::inner_product(z.begin(), z.end(), other, 0.0);
+      for (std::size_t j = 0; j < d; ++j) z[j] -= along * other[static_cast<std::ptrdiff_t>(j)];
+    }
+    const double rest = std::sqrt(squared_length(z));
+    for (double& x : z) directions.push_back(x /= rest);
+    for (std::size_t k = i; k < std::min(i + 2, samples()); ++k) {
+      for (std::size_t j = 0; j < d; ++j) scratch_[j] = (k == i ? length : -length) * z[j];
+      place(row(steps_, k), row(points_, k), random_[k]);
+    }
+  }
+}
+
+/// Without this, a whole number that is wrong by one would stay so once the samples all round to
+/// it.
+void cma_es::keep_margins() {
+  const auto& resolution = what_->space().resolution;
+  const double share = std::min(parameters_.effective / static_cast<double>(dimension_), 0.2);
+  for (std::size_t j = 0; j < resolution.size(); ++j) {
+    const double least = share * resolution[j] / sigma_;
+    auto& variance = covariance_[j * dimension_ + j];
+    variance = std::max(variance, least * least);
+  }
+}
+
+/// Whether it is closing in on a local minimum that is clearly worse than an earlier one.
+bool cma_es::is_hopeless() const {
+  if (generation_ < history_.size()) return false;
+  const auto [least, most] = std::ranges::minmax(history_);
+  return most - least < 0.05 * (least - best_.own().value);
 }
 
 void cma_es::inject(const candidate& c, std::size_t i) {
@@ -233,6 +374,7 @@ void cma_es::update() {
   }
   update_covariance(moving ? 0 : rate);
   sigma_ *= std::exp(std::min(1.0, p.path_step / p.damping * (length / p.length - 1)));
+  keep_margins();
   const double each = 1 / (10 * static_cast<double>(d) * (p.rank_one + p.rank_mu));
   if (static_cast<double>(generation_ - decomposed_) > each) decompose();
 }
@@ -275,7 +417,7 @@ bool cma_es::stuck() const {
     const double step = std::max(deviation(j), sigma_ * std::abs(path_rank_one_[j]));
     moves = moves || !(step < tolerance * initial_step_ * initial_[j]);
   }
-  return !moves || without_effect() || flat();
+  return !moves || without_effect() || flat() || (is_shared_ && is_hopeless());
 }
 
 /// Whether the values of all samples and the best of the last generations are as good as one.

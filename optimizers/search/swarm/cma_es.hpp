@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "optimizers/ask_and_tell.hpp"
 #include "optimizers/search/swarm/point_population.hpp"
 
 namespace starling::optimizers {
@@ -35,11 +36,15 @@ struct cma_parameters {
 /// begins anew with twice the samples (IPOP), at most `growth_max` times those of the start.
 /// For one thread at a time; allocates where it begins anew.
 ///
+/// As the shared population of a search it draws mirrored, orthogonal pairs, folds samples into the
+/// box instead, keeps a margin for whole numbers, and gives up early on a poor local minimum.
+///
 /// Cost:   O(λ d²) for a generation, and O(d³) for every d-th or so; O(d² + λ d) memory.
 /// Papers: Hansen, "The CMA evolution strategy: a tutorial", arXiv:1604.00772, 2016; "Injecting
 ///         external solutions into CMA-ES", INRIA RR-7748, 2011; Auger, Hansen, "A restart CMA
-///         evolution strategy with increasing population size", 2005.
-class cma_es final : public point_population {
+///         evolution strategy with increasing population size", 2005; Wang, Emmerich, Bäck,
+///         "Mirrored orthogonal sampling with pairwise selection in evolution strategies", 2014.
+class cma_es final : public point_population, public ask_and_tell {
  public:
   static constexpr std::size_t growth_max = 512;
 
@@ -47,6 +52,11 @@ class cma_es final : public point_population {
   cma_es(const population_task& task, const starling::strategy::cma_es& options);
 
   void advance() override;
+  point_batch ask() override;
+  bool tell() override;
+  [[nodiscard]] std::size_t particles_max() const override { return SIZE_MAX; }
+  std::span<const double> ask_particle(std::size_t i, bool is_first) override;
+  bool tell_particle(std::size_t i, double value) override;
   void exchange(state& s) override;
 
   /// λ as it is now.
@@ -55,7 +65,16 @@ class cma_es final : public point_population {
  private:
   void resize(std::size_t samples);
   void begin();
-  void sample(std::size_t i);
+  /// Whether the given start has no value yet; no sample would fall on it.
+  [[nodiscard]] bool awaits_start() const { return !start_.empty() && evaluations_ == 0; }
+  void restart_if_stuck();
+  void sample(std::span<double> step, std::span<double> point, messages::random_source& random);
+  void place(std::span<double> step, std::span<double> point, messages::random_source& random);
+  void sample_in_pairs();
+
+  void learn();
+  void keep_margins();
+  [[nodiscard]] bool is_hopeless() const;
   void inject(const candidate& c, std::size_t i);
   void limit(std::span<double> step);
   void rank();
@@ -71,7 +90,8 @@ class cma_es final : public point_population {
   std::uint64_t seed_;
   std::uint64_t node_;
   std::size_t samples_at_start_;
-  double initial_step_;          ///< σ at the start.
+  double initial_step_;  ///< σ at the start.
+  bool is_shared_;
   std::vector<double> initial_;  ///< Shape: d; deviations at the start, in units of it.
   cma_parameters parameters_;
 
@@ -92,8 +112,18 @@ class cma_es final : public point_population {
   std::uint64_t generation_ = 0;  ///< Since it last began.
   std::uint64_t decomposed_ = 0;  ///< The generation whose C the axes are of.
   std::uint8_t stuck_ = 0;
-  bool starts_at_mean_ = false;     ///< The first mean was given.
+  messages::tensor start_;          ///< The first mean, if it was given.
   candidate injected_ = nothing();  ///< The last one.
+
+  // Only for `ask_particle`, and not saved.
+  struct waiting_sample {
+    std::vector<double> point, step, mean;
+    double sigma = 0;
+    std::uint64_t restarts = 0;
+  };
+  std::vector<waiting_sample> waiting_;  ///< By particle.
+  std::size_t arrived_ = 0;              ///< Samples of this generation that have a value.
+  std::uint64_t restarts_ = 0;
 };
 
 }  // namespace starling::optimizers

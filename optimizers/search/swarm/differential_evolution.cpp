@@ -30,13 +30,35 @@ differential_evolution::differential_evolution(
 }
 
 void differential_evolution::advance() {
+  advance_directly(*this, *what_);
+}
+
+point_batch differential_evolution::ask() {
   if (evaluations_ > 0) {
     const double* best = leader();
     for (std::size_t i = 0; i < values_.size(); ++i) move(i, best);
   }
-  what_->evaluate_all(trials_, trial_values_);
+  return {trials_, trial_values_};
+}
+
+bool differential_evolution::tell() {
   evaluations_ += values_.size();
   select();
+  return true;
+}
+
+std::span<const double> differential_evolution::ask_particle(std::size_t i, bool is_first) {
+  if (!is_first) move(i, leader());
+  return row(trials_, i);
+}
+
+bool differential_evolution::tell_particle(std::size_t i, double value) {
+  if (value <= values_[i]) {
+    values_[i] = value;
+    std::ranges::copy(row(trials_, i), row(points_, i).begin());
+  }
+  best_.evaluated(row(points_, i), values_[i]);
+  return ++evaluations_ % values_.size() == 0;
 }
 
 const double* differential_evolution::member(std::size_t i) const {

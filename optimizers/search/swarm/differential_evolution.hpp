@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "optimizers/ask_and_tell.hpp"
 #include "optimizers/search/swarm/point_population.hpp"
 
 namespace starling::optimizers {
@@ -27,12 +28,17 @@ namespace starling::optimizers {
 /// Cost:  O(n d) and n evaluations for a generation.
 /// Paper: Storn, Price, "Differential evolution – a simple and efficient heuristic for global
 ///        optimization over continuous spaces", 1997.
-class differential_evolution final : public point_population {
+class differential_evolution final : public point_population, public ask_and_tell {
  public:
   differential_evolution(const population_task& task,
                          const starling::strategy::differential_evolution& options);
 
   void advance() override;
+  point_batch ask() override;
+  bool tell() override;
+  [[nodiscard]] std::size_t particles_max() const override { return values_.size(); }
+  std::span<const double> ask_particle(std::size_t i, bool is_first) override;
+  bool tell_particle(std::size_t i, double value) override;
   void exchange(state& s) override;
 
  private:

@@ -72,19 +72,46 @@ std::size_t firefly::brightest() const {
 }
 
 void firefly::advance() {
+  advance_directly(*this, *what_);
+}
+
+point_batch firefly::ask() {
   if (evaluations_ > 0) move_all();
-  what_->evaluate_all(positions_, values_);
+  return {positions_, values_};
+}
+
+bool firefly::tell() {
   for (double& v : values_) {
     if (std::isnan(v)) v = worst_value;
   }
   evaluations_ += values_.size();
-  told_ = nothing();
-  const std::size_t b = brightest();
-  if (values_[b] < best_value_) {
-    best_value_ = values_[b];
-    std::ranges::copy(row(positions_, b), best_point_.begin());
-    best_ = nothing();
+  remember(brightest());
+  return true;
+}
+
+std::span<const double> firefly::ask_particle(std::size_t i, bool is_first) {
+  if (!is_first) {
+    rank();
+    move(i);
   }
+  return row(positions_, i);
+}
+
+bool firefly::tell_particle(std::size_t i, double value) {
+  values_[i] = std::fmin(value, worst_value);
+  std::ranges::copy(row(positions_, i), row(before_, i).begin());
+  remember(i);
+  if (++evaluations_ % values_.size() != 0) return false;
+  randomness_ *= options_.randomness_decay;
+  return true;
+}
+
+void firefly::remember(std::size_t i) {
+  told_ = nothing();
+  if (!(values_[i] < best_value_)) return;
+  best_value_ = values_[i];
+  std::ranges::copy(row(positions_, i), best_point_.begin());
+  best_ = nothing();
 }
 
 void firefly::rank() {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "messages/types/random.hpp"
+#include "optimizers/ask_and_tell.hpp"
 #include "optimizers/candidates.hpp"
 #include "optimizers/population.hpp"
 
@@ -21,11 +22,16 @@ namespace starling::optimizers {
 /// `distance_unit`, so that γ and α mean the same on any box. For one thread at a time.
 /// Cost:   O((n + heard) n d) for a generation.
 /// Paper:  Yang, "Firefly algorithms for multimodal optimization", 2009.
-class firefly final : public population {
+class firefly final : public population, public ask_and_tell {
  public:
   firefly(const population_task& task, const starling::strategy::firefly& options);
 
   void advance() override;
+  point_batch ask() override;
+  bool tell() override;
+  [[nodiscard]] std::size_t particles_max() const override { return values_.size(); }
+  std::span<const double> ask_particle(std::size_t i, bool is_first) override;
+  bool tell_particle(std::size_t i, double value) override;
   void hear(std::span<const messages::contribution> told) override;
   [[nodiscard]] candidate best() const override;
   /// The brightest own firefly where it is now.
@@ -38,6 +44,7 @@ class firefly final : public population {
   void move_all();
   void move(std::size_t i);
   void rank();
+  void remember(std::size_t i);
   /// Of one's own where the generation began, then of those heard.
   [[nodiscard]] double value(std::size_t j) const;
   [[nodiscard]] std::span<const double> point(std::size_t j) const;

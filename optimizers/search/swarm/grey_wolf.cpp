@@ -33,18 +33,38 @@ grey_wolf::grey_wolf(const population_task& task, const starling::strategy::grey
 }
 
 void grey_wolf::advance() {
-  const std::size_t n = values_.size();
+  advance_directly(*this, *what_);
+}
+
+double grey_wolf::radius() const {
+  const auto past = static_cast<double>(std::min(evaluations_ / values_.size(), generations_));
+  return 2 * (1 - past / static_cast<double>(generations_));
+}
+
+point_batch grey_wolf::ask() {
   if (evaluations_ > 0) {
-    const auto past = static_cast<double>(std::min(evaluations_ / n, generations_));
-    const double a = 2 * (1 - past / static_cast<double>(generations_));
+    const double a = radius();
     const pack three = leaders();
-    for (std::size_t i = 0; i < n; ++i) move(i, three, a);
+    for (std::size_t i = 0; i < values_.size(); ++i) move(i, three, a);
   }
-  what_->evaluate_all(points_, values_);
-  evaluations_ += n;
-  for (std::size_t i = 0; i < n; ++i) {
-    remember(row(points_, i), values_[i]);
-  }
+  return {points_, values_};
+}
+
+bool grey_wolf::tell() {
+  evaluations_ += values_.size();
+  for (std::size_t i = 0; i < values_.size(); ++i) remember(row(points_, i), values_[i]);
+  return true;
+}
+
+std::span<const double> grey_wolf::ask_particle(std::size_t i, bool is_first) {
+  if (!is_first) move(i, leaders(), radius());
+  return row(points_, i);
+}
+
+bool grey_wolf::tell_particle(std::size_t i, double value) {
+  values_[i] = value;
+  remember(row(points_, i), value);
+  return ++evaluations_ % values_.size() == 0;
 }
 
 grey_wolf::pack grey_wolf::leaders() const {

@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "optimizers/ask_and_tell.hpp"
 #include "optimizers/search/swarm/point_population.hpp"
 
 namespace starling::optimizers {
@@ -23,11 +24,16 @@ namespace starling::optimizers {
 ///
 /// Cost:  O(n d) and n evaluations for a generation.
 /// Paper: Mirjalili, Mirjalili, Lewis, "Grey wolf optimizer", 2014.
-class grey_wolf final : public point_population {
+class grey_wolf final : public point_population, public ask_and_tell {
  public:
   grey_wolf(const population_task& task, const starling::strategy::grey_wolf& options);
 
   void advance() override;
+  point_batch ask() override;
+  bool tell() override;
+  [[nodiscard]] std::size_t particles_max() const override { return values_.size(); }
+  std::span<const double> ask_particle(std::size_t i, bool is_first) override;
+  bool tell_particle(std::size_t i, double value) override;
   void exchange(state& s) override;
 
  private:
@@ -35,6 +41,7 @@ class grey_wolf final : public point_population {
   using pack = std::array<const double*, ranks>;
 
   [[nodiscard]] pack leaders() const;
+  [[nodiscard]] double radius() const;  ///< a.
   void move(std::size_t i, const pack& leaders, double a);
   void remember(std::span<const double> point, double value);
 

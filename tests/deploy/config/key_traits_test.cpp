@@ -23,7 +23,9 @@ bool is_later(const deploy::key& one) {
              "data.name data.where rounds.monitor rounds.monitor_mode strategy.personal "
              "secure_aggregation.wide_statistics rounds.work_max aggregation.threat "
              "aggregation.derive_radius exchange.flush exchange.send_ahead hosts.through_root "
-             "hosts.continue_with hosts.sparse checkpoint.automatic topology.neighbours",
+             "hosts.continue_with hosts.sparse checkpoint.automatic topology.neighbours "
+             "objective.command objective.variables objective.constraints objective.evaluations "
+             "objective.time_limit objective.target objective.shared",
              one.path);
 }
 

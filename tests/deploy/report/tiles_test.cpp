@@ -37,7 +37,7 @@ TEST_CASE("of particles the tiles say what they found and what it took") {
   CHECK(holds(text, "<dt>Best value</dt>"));
   CHECK(holds(text, "at (0.2500, -0.5000)"));
   CHECK(holds(text, "<dt>Above the minimum</dt>"));
-  CHECK(holds(text, "<dt>Evaluations</dt><dd>200</dd><dd class=\"note\">1.00 k a second</dd>"));
+  CHECK(holds(text, "<dt>Evaluations</dt><dd>242</dd><dd class=\"note\">1.00 k a second</dd>"));
   CHECK(holds(text, "<dt>Claims checked</dt><dd>42</dd>"));
   CHECK(holds(text, "Best point, BLAKE2b-256"));
   CHECK_FALSE(holds(text, "ccuracy"));

@@ -32,7 +32,8 @@ FAIL_HOST = ("courier", "reception", "connector", "muster", "membership")
 END_SERVER = ("peer", "dispatcher", "verifier", "worker", "memory_link")
 END_FEDERATION = (("hub", "hub"), ("hub", "peer_events"), ("north", "site"),
                   ("north", "site_worker"))
-OWN_TESTS = ("conspiracy", "program_part", "channel", "notice", "sandbox", "agent", "peer_probe")
+OWN_TESTS = ("conspiracy", "program_part", "channel", "notice", "sandbox", "agent", "peer_probe",
+             "coordinator", "particle")
 
 
 def planted(fault):
@@ -85,6 +86,19 @@ class Programs(standing.Standing):
                                                   "topology.kind=star"))
                 self.assertEqual((result["rounds"], result["restarts"]), (12, 1))
                 self.assertRegex(result["warnings"][0], f"{kind} .* was restarted: {FAULT}")
+
+    def test_a_search_keeps_its_result_when_a_member_is_restarted(self):
+        (self.folder / "swarm.yaml").write_text(
+            "objective: {kind: function, evaluations: 200}\nstrategy: {kind: cma_es}\n"
+            "faults: {work: 1ms}\n")
+        words = "starling", "run", "swarm.yaml", "--json=-"
+        calm = json.loads(self.call(*words))
+        for kind in ("coordinator", "particle"):
+            with self.subTest(kind):
+                result = json.loads(self.call(*planted(f"{kind}:90"), *words))
+                self.assertEqual((result["search"]["point"], result["restarts"]),
+                                 (calm["search"]["point"], 1))
+                self.assertRegex(result["warnings"][0], f"was restarted: {FAULT}")
 
     def test_the_other_actors_of_a_run_fail_it(self):
         for kind in FAIL_RUN:

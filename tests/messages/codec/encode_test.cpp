@@ -117,6 +117,13 @@ TEST_CASE("the bytes of every kind of message are those of docs/protocols/codec.
         "93010292159c03c3020100040506cb0000000000000000cb000000000000000000c40400000000");
   CHECK(in_letter(stage_status{{3}, false, 2, 1, 4, true, false, 5, 6, 7, {{{8}, 9}}}) ==
         "93010292169b03c2020104c3c205060791920809");
+  CHECK(in_letter(evaluation_order{{3}, 2, 1, {4}, tensor(1)}) ==
+        "9301029217950302019104c40400000000");
+  CHECK(in_letter(particle_status{
+            {3}, 2, 1, {4}, tensor(1), {{evaluation_status::failed, {}, "x", 0.0}}, true}) ==
+        "9301029218970302019104c4040000000091940190a178cb0000000000000000c3");
+  CHECK(in_letter(search_status{{3}, 2, 1, 4, tensor(1), {0.0}, true}) ==
+        "93010292199703020104c4040000000091cb0000000000000000c3");
 }
 
 TEST_CASE("whatever a message is made of is written and counted") {

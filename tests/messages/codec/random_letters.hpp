@@ -52,6 +52,23 @@ inline content random_packet(std::size_t kind, round_number round, random_source
                         .values = random_tensor(random, size_max)};
   if (kind == 22)
     return stage_status{.round = round, .checkpoints = {{round, any_magnitude(random)}}};
+  if (kind == 23)
+    return evaluation_order{round,
+                            random(),
+                            any_magnitude(random),
+                            {any_magnitude(random)},
+                            random_tensor(random, size_max)};
+  if (kind == 24)
+    return particle_status{
+        .round = round,
+        .start = random(),
+        .numbers = {any_magnitude(random)},
+        .results = {{evaluation_status::failed, {random.uniform()}, "why", 0.25}}};
+  if (kind == 25)
+    return search_status{.round = round,
+                         .evaluations = any_magnitude(random),
+                         .best_point = random_tensor(random, size_max),
+                         .best_outputs = {0.5}};
   return program_packet{round, any_magnitude(random), any_magnitude(random),
                         shared_bytes(random_tensor(random, size_max).bytes())};
 }
@@ -119,12 +136,10 @@ inline content random_content(random_source& random, std::size_t size_max) {
       return bucket_packet{round, static_cast<std::uint8_t>(random()),
                            std::vector<std::uint8_t>(random.below(size_max + 1), 7),
                            random_tensor(random, size_max)};
-    case 20:
-    case 21:
-    case 22:
-      return random_packet(kind, round, random, size_max);
-    default:
+    case 10:
       return hand_over{round, random_state(random, size_max)};
+    default:
+      return random_packet(kind, round, random, size_max);
   }
 }
 

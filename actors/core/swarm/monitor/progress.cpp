@@ -59,6 +59,7 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
 std::vector<round_report> progress::add(const member_report& report, time_point now) {
   follow_term();
   if (report.replica && (!term_ || report.replica->term != term_->number)) return {};
+  if (report.search && !stopped()) return add_search_step(report, now);
   if (!std::exchange(begun_, true) && !stopped()) begin(now);
   if (stopped()) return {};
   count_refusals(report);

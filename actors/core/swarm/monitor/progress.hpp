@@ -187,6 +187,8 @@ class progress {
   /// Makes a checkpoint of the last closed round due, unless there is one.
   void save_last_round();
   void note_recovery(const member_report& report);
+  std::vector<round_report> add_search_step(const member_report& report, messages::time_point now);
+  void save_ended_search();
   void check_goal(const round_report& report);
   /// Keeps the best model, where that is asked for, and ends the run where none better comes.
   void check_patience(const round_report& report);
@@ -209,6 +211,7 @@ class progress {
   [[nodiscard]] bool is_root(messages::node_id member) const;
 
   std::shared_ptr<const plan> plan_;
+  bool has_saved_search_ = false;
   messages::time_point started_;
   messages::time_point last_closed_;
   std::uint64_t first_open_ = 1;

@@ -6,6 +6,7 @@
 #include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "actors/core/reports/search_run.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 
 namespace starling::actors {
@@ -23,6 +24,7 @@ void progress::assemble_checkpoint(messages::round_number number) {
   note_reader(*plan_, next);
   modules().checkpoint_notes(*plan_, next.notes);
   if (agreement_) agreement_->save_into(next.notes);
+  if (plan_->search) plan_->search->save(next);
   // The model lets a run go on after its sites or rows have changed. A large one is not worth it.
   constexpr std::size_t spare_parameters_max = std::size_t{1} << 20U;
   // It is needed where a new list of hosts deals shared data anew.
@@ -52,6 +54,7 @@ void progress::save_last_round() {
 }
 
 std::shared_ptr<const checkpoint> progress::take_checkpoint() {
+  save_ended_search();
   if (due_.empty()) return nullptr;
   auto first = std::move(due_.front());
   due_.pop_front();

@@ -20,7 +20,7 @@ void warn_of_missing_figures(const plan& run, const round_report& report) {
   if (rounds.until_accuracy > 0 && std::isnan(report.accuracy)) {
     warn("rounds.until_accuracy", "accuracy");
   }
-  if (rounds.until_loss_below > 0 && std::isnan(report.loss))
+  if (rounds.until_loss_below != 0 && std::isnan(report.loss))
     warn("rounds.until_loss_below", "loss");
   if (rounds.patience > 0 && std::isnan(monitored_figure(rounds, report)))
     warn("rounds.patience", rounds.monitor);

@@ -260,6 +260,7 @@ run_result progress::own_result() const {
   if (r.stopped_by == stop_reason::quorum_lost) r.detail += deadline_advice(*plan_, r.rounds);
   take_best(r);
   if (plan_->split) plan_->split->complete(*plan_, node_models_, {last_evaluated_}, r);
+  if (plan_->search) return r;
   const bool sees_nodes = !plan_->program && !plan_->root_elsewhere() && (tree() || !plan_->home);
   const bool sees_all = sees_nodes && !(term_ && term_->from) && !r.per_round.empty() &&
                         r.per_round.front().round == 1;

@@ -211,7 +211,8 @@ void progress::note_positions(round_report& report, const open_round& r) {
 
 void progress::check_goal(const round_report& report) {
   const auto& rounds = plan_->options.rounds;
-  const bool low = rounds.until_loss_below > 0 && report.loss < rounds.until_loss_below;
+  const bool low = (rounds.until_loss_below != 0 && report.loss < rounds.until_loss_below) ||
+                   report.loss <= plan_->options.search.target;
   const bool good = rounds.until_accuracy > 0 && report.accuracy >= rounds.until_accuracy;
   const bool earned =
       plan_->reinforcement && rounds.until_return && -report.loss >= *rounds.until_return;

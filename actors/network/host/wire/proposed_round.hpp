@@ -13,6 +13,7 @@ namespace starling::actors {
   if (const auto* shards = std::get_if<messages::shard_list>(&what)) return shards->round;
   if (const auto* ranges = std::get_if<messages::range_list>(&what)) return ranges->round;
   if (const auto* masked = std::get_if<messages::bucket_packet>(&what)) return masked->round;
+  if (const auto* particle = std::get_if<messages::particle_status>(&what)) return particle->round;
   return std::nullopt;
 }
 

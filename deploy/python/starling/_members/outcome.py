@@ -10,6 +10,7 @@ import numpy as np
 from starling._members import tensor_file
 from starling._members.local_members import LocalMembers
 from starling._members.tensors import Tensor
+from starling._search.journal import columns_of
 from starling.result import Result, arrays_of
 
 
@@ -22,6 +23,7 @@ class Outcome:
 
     def result(self, figures: dict[str, Any]) -> Result:
         vector, history = figures.pop("model"), figures.pop("history")
+        evaluations = columns_of(*figures.pop("journal")) if "journal" in figures else {}
         for owner in figures, *figures.get("site_figures", ()):
             if "sums" in owner:
                 owner["sums"] = arrays_of(owner["sums"])
@@ -44,7 +46,8 @@ class Outcome:
             swarm = dataclasses.replace(of("swarm", figures.pop("swarm_parameters"), agreed),
                                         figures={**figures, "model_hash": agreed["hash"]})
         return dataclasses.replace(
-            joint, swarm_model=swarm,
+            joint, swarm_model=swarm, evaluations=evaluations,
+            point={one["name"]: one["value"] for one in figures.get("search", {}).get("point", ())},
             personal={own["node"]: of(own["node"], model, own) for own, model in personal})
 
     def files(self, figures: dict[str, Any]) -> dict[str, bytes]:

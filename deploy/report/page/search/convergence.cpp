@@ -10,7 +10,8 @@ namespace starling::deploy {
 
 bool looked_for_least(const report_input& input) {
   const run_result& result = input.result;
-  return input.objective || result.model.precision() == messages::precision::float64 ||
+  return input.objective || result.search ||
+         result.model.precision() == messages::precision::float64 ||
          std::any_of(result.per_round.begin(), result.per_round.end(),
                      [](const round_report& r) { return r.evaluations > 0; });
 }

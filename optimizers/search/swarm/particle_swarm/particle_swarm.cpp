@@ -60,7 +60,39 @@ void particle_swarm::advance() {
     generation();
   }
   evaluations_ += particles_;
+  end_generation(before);
+}
+
+void particle_swarm::end_generation(double before) {
   if (informants_ != nullptr && !(best_values()[best_] < before)) informants_->redraw();
+}
+
+point_batch particle_swarm::ask() {
+  for (std::size_t i = 0; evaluations_ > 0 && i < particles_; ++i) move(i);
+  return {{row(0, 0), std::size_t{particles_} * dimension_}, values()};
+}
+
+bool particle_swarm::tell() {
+  const double before = best_values()[best_];
+  for (std::size_t i = 0; i < particles_; ++i) settle(i, values()[i]);
+  evaluations_ += particles_;
+  end_generation(before);
+  return true;
+}
+
+std::span<const double> particle_swarm::ask_particle(std::size_t i, bool is_first) {
+  if (!is_first) move(i);
+  return at(i).position;
+}
+
+/// `told_` holds the best of the generation before, since nobody else asks for it.
+bool particle_swarm::tell_particle(std::size_t i, double value) {
+  values()[i] = value;
+  settle(i, value);
+  if (++evaluations_ % particles_ != 0) return false;
+  end_generation(told_.value);
+  told_ = told();
+  return true;
 }
 
 void particle_swarm::generation() {

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "messages/types/random.hpp"
+#include "optimizers/ask_and_tell.hpp"
 #include "optimizers/candidates.hpp"
 #include "optimizers/population.hpp"
 #include "optimizers/search/swarm/particle_swarm/informants.hpp"
@@ -23,6 +24,13 @@ namespace starling::optimizers {
 class particle_swarm : public population {
  public:
   void advance() final;
+  /// As in `ask_and_tell`, which as a base would cost each particle of an island 16 bytes. `ask`
+  /// moves all particles at once, whatever `generation` does.
+  point_batch ask();
+  bool tell();
+  [[nodiscard]] std::size_t particles_max() const { return particles_; }
+  std::span<const double> ask_particle(std::size_t i, bool is_first);
+  bool tell_particle(std::size_t i, double value);
   void hear(std::span<const messages::contribution> told) override;
   [[nodiscard]] candidate best() const final;
   /// The best of the personal bests; a new tensor only when it has changed.
@@ -86,7 +94,9 @@ class particle_swarm : public population {
   [[nodiscard]] std::size_t particles() const { return particles_; }
   [[nodiscard]] std::size_t dimension() const { return dimension_; }
   /// Moves that each particle has made.
-  [[nodiscard]] std::uint64_t moves() const { return evaluations_ / particles_ - 1; }
+  [[nodiscard]] std::uint64_t moves() const {
+    return std::max<std::uint64_t>(evaluations_ / particles_, 1) - 1;
+  }
 
  private:
   [[nodiscard]] std::span<messages::random_source> sources() const {
@@ -109,6 +119,8 @@ class particle_swarm : public population {
     return {row(3, 0) + particles_, particles_};
   }
   void evaluate_all();
+  /// `before`: the best value when the generation began.
+  void end_generation(double before);
   void settle(std::size_t i, double value);
 
   std::shared_ptr<const objective> what_;
@@ -121,6 +133,7 @@ class particle_swarm : public population {
   std::uint32_t best_ = 0;  ///< Whose personal best is the best.
   float rebound_;
   double velocity_max_;
+
   std::uint64_t evaluations_ = 0;
   candidate heard_ = nothing();       ///< The best of what was heard last.
   candidate best_heard_ = nothing();  ///< The best ever heard.

@@ -54,7 +54,8 @@ TEST_CASE(
   CHECK(refused[0].measured == 81);
   CHECK(refused[0].limit == -5);
   CHECK(refused[1].peer == node_id{3});
-  CHECK(look.evaluations() == 3 + 1);  // nobody asks for the sixth: the third holds
+  // The first lie shows that values repeat exactly. Nobody asks for the sixth: the third holds.
+  CHECK(look.evaluations() == optimizers::claim_check::calls_max + 2 + 1);
 }
 
 TEST_CASE("whoever is no better than oneself is not looked into, and nobody looks into himself") {
