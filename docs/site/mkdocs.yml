@@ -162,6 +162,7 @@ nav:
           - docs/reference/job-store.md
           - docs/reference/agent-folder.md
           - docs/reference/checkpoint.md
+          - docs/reference/search.md
           - docs/reference/events.md
           - docs/reference/fleet-file.md
           - docs/reference/host-lists.md
@@ -219,6 +220,7 @@ nav:
           - docs/protocols/buckets.md
           - docs/protocols/ranges.md
           - docs/protocols/split.md
+          - docs/protocols/search.md
           - docs/protocols/calls.md
           - docs/protocols/scripts.md
           - docs/protocols/programs.md
@@ -314,5 +316,6 @@ nav:
           - docs/decisions/0055-every-actor-has-an-owner.md
           - docs/decisions/0056-healing.md
           - docs/decisions/0057-schedulers.md
+          - docs/decisions/0058-a-search-is-its-journal.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
