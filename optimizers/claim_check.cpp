@@ -25,7 +25,7 @@ claim_verdict claim_check::add(std::span<const messages::real> measured, measure
     }
     ++values_;
     update(noise);
-    if (agrees(noise)) return claim_verdict::confirmed;
+    if (agrees(noise, true)) return claim_verdict::confirmed;
   }
   // Noise may take few values, such as an accuracy does, so two equal ones show little at first.
   const bool is_exact =
@@ -33,7 +33,9 @@ claim_verdict claim_check::add(std::span<const messages::real> measured, measure
   noise.repeats_exactly = is_exact || (noise.repeats_exactly && noise.outputs.empty());
   if (is_exact) return claim_verdict::disproved;
   if (calls_ < calls_max) return claim_verdict::open;
-  return values_ >= calls_max - 2 ? claim_verdict::doubtful : claim_verdict::unconfirmed;
+  // Noise that comes only now and then may have stayed away from these calls.
+  return values_ >= calls_max - 2 && !agrees(noise, false) ? claim_verdict::doubtful
+                                                           : claim_verdict::unconfirmed;
 }
 
 void claim_check::update(measured_noise& noise) const {
@@ -45,15 +47,16 @@ void claim_check::update(measured_noise& noise) const {
   }
 }
 
-bool claim_check::agrees(const measured_noise& noise) const {
+bool claim_check::agrees(const measured_noise& noise, bool noise_shrinks) const {
   for (std::size_t i = 0; i < claimed_.size(); ++i) {
     const double claim = claimed_[i].value();
     if (claim >= least_[i] && claim <= most_[i]) continue;
     const double size = std::abs(least_[i]);
     double tolerance = claim_rounding * std::max(1.0, size);
-    if (i < noise.outputs.size()) {  // noise may shrink with the value
+    if (i < noise.outputs.size()) {
       const auto& [range, size_then] = noise.outputs[i];
-      tolerance += tolerated_ranges * range * (size < size_then ? size / size_then : 1);
+      tolerance +=
+          tolerated_ranges * range * (noise_shrinks && size < size_then ? size / size_then : 1);
     }
     if (!std::isfinite(size) || !(claim >= least_[i] - tolerance && claim <= most_[i] + tolerance))
       return false;

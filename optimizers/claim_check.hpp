@@ -32,7 +32,8 @@ class claim_check {
 
  private:
   void update(measured_noise& noise) const;
-  [[nodiscard]] bool agrees(const measured_noise& noise) const;
+  /// `noise_shrinks`: with the value, since it was measured.
+  [[nodiscard]] bool agrees(const measured_noise& noise, bool noise_shrinks) const;
 
   std::vector<messages::real> claimed_;
   std::vector<double> least_, most_;

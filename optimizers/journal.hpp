@@ -18,7 +18,7 @@ enum class claim_verdict : std::uint8_t {
   confirmed,    ///< Within the noise that was measured.
   doubtful,     ///< Beyond that noise.
   disproved,    ///< The objective repeats its values exactly, and this is not one.
-  unconfirmed,  ///< Too many of them have failed.
+  unconfirmed,  ///< Too many have failed, or rare noise could explain it.
 };
 constexpr std::size_t enumerators(claim_verdict /*unused*/) {
   return 5;

@@ -63,6 +63,9 @@ std::string fault_of_levels(const variable& one) {
     if (messages::printable(level.text) != level.text)
       return "a value has a control character, or is not UTF-8";
     if (level.is_number && !is_json_number(level.text)) return "'" + level.text + "' is no number";
+    const bool is_whole = level.is_number && level.text.find_first_of(".eE") == std::string::npos;
+    if (std::int64_t whole = 0; is_whole && !read_all_of(level.text, whole))
+      return level.text + " has more than 63 bits; put it in quotes, to keep its digits";
     if (!seen.insert(level.text).second) return "the value '" + level.text + "' comes twice";
   }
   return {};
@@ -91,7 +94,7 @@ std::string fault_of(const variable& one) {
   if (has_levels(one)) return fault_of_levels(one);
   const auto bounds = "it is from " + shortest_text(one.low) + " to " + shortest_text(one.high);
   if (!(one.low <= one.high) || !std::isfinite(one.high - one.low))
-    return bounds + " (accepted: finite bounds, with low at most high)";
+    return bounds + " (accepted: low at most high, and less than 1e308 apart)";
   if (one.kind == variable_kind::logarithmic && one.low <= 0)
     return bounds + " (accepted for a logarithmic variable: bounds above 0)";
   const auto is_whole = [](double x) {

@@ -38,7 +38,10 @@ bool may_share_search(const swarm_options& o, swarm_use use) {
   const bool is_own = use.searches || o.own.contains("objective");
   const bool has_population = strategy::as<strategy::swarm>(o.strategy) &&
                               !std::holds_alternative<strategy::ant_colony>(o.strategy);
-
+  // The default topology also asks for islands, if it is stated.
+  const bool names_topology =
+      is_stated(o, "topology") || std::ranges::count(o.edition.stated_keys, "topology.kind") > 0;
+  if (names_topology && !std::holds_alternative<topology::star>(o.topology)) return false;
   return (is_own ? use.dimension <= dimension_max
                  : function != nullptr && function->dimension <= dimension_max) &&
          (has_population || has_no_optimizer(o, use)) && !use.own_optimizer &&

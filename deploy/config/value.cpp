@@ -231,6 +231,8 @@ value<std::vector<std::string>> command_words() {
   how.read = [read = how.read](const node& from, const std::filesystem::path& folder,
                                std::vector<std::string>& into) {
     auto wrong = read(from, folder, into);
+    if (wrong && std::ranges::count(from.children, node::kind::map, &node::what) > 0)
+      wrong->message += "; put a word with braces in quotes";
     for (auto& word : into) {
       std::error_code none;
       const auto file = folder / word;

@@ -53,27 +53,16 @@ training swarm::minimise(objective_choice what, optimizer_choice how) const {
   auto options = options_;
   auto own = own_;
   choose(std::move(what), options, "objective", options.objective, own.objective);
-  choose(std::move(how), options, "strategy", options.strategy, own.population);
-  return make(std::move(options), std::move(own));
-}
-
-training swarm::minimise(objective_choice what) const {
-  auto options = options_;
-  auto own = own_;
-  choose(std::move(what), options, "objective", options.objective, own.objective);
-  if (!options.needs_shared_search() || !strategy::as<strategy::swarm>(options.strategy))
+  const auto* factory = std::get_if<actors::population_factory>(&how);
+  if (factory == nullptr || *factory) {
+    choose(std::move(how), options, "strategy", options.strategy, own.population);
+  } else if (!options.needs_shared_search() || !strategy::as<strategy::swarm>(options.strategy)) {
     deploy::choose_default_optimizer(options, deploy::use_of_swarm(own));
+  }
   return make(std::move(options), std::move(own));
 }
 
-training swarm::minimise(search_problem problem) const {
-  auto with_variables = *this;
-  with_variables.options_.search.variables = std::move(problem.variables);
-  with_variables.options_.search.constraints = std::move(problem.constraints);
-  return with_variables.minimise(optimizers::black_box_of(std::move(problem.function)));
-}
-
-training swarm::minimise(search_problem problem, optimizer_choice how) const {
+training swarm::search(search_problem problem, optimizer_choice how) const {
   auto with_variables = *this;
   with_variables.options_.search.variables = std::move(problem.variables);
   with_variables.options_.search.constraints = std::move(problem.constraints);

@@ -60,13 +60,13 @@ class swarm {
 
   /// Looks for the least value of an objective, by the library's name for it or of one's own:
   /// `objective::function{"rastrigin", 10}` or `std::make_shared<my_objective>()`,
-  /// `strategy::pso{}` or a population_factory.
-  [[nodiscard]] training minimise(objective_choice what, optimizer_choice how) const;
-  /// With the edition's optimizer: a particle swarm in edition 1, and CMA-ES in a shared search.
-  [[nodiscard]] training minimise(objective_choice what) const;
-  /// A shared search, with CMA-ES unless the options name another swarm optimizer.
-  [[nodiscard]] training minimise(search_problem problem) const;
-  [[nodiscard]] training minimise(search_problem problem, optimizer_choice how) const;
+  /// `strategy::pso{}` or a population_factory. An empty one stands for the edition's optimizer: a
+  /// particle swarm for islands, and CMA-ES in a shared search.
+  [[nodiscard]] training minimise(objective_choice what,
+                                  optimizer_choice how = actors::population_factory()) const;
+  /// A shared search, by default with CMA-ES unless the options name another swarm optimizer.
+  [[nodiscard]] training search(search_problem problem,
+                                optimizer_choice how = actors::population_factory()) const;
 
   /// Learns a policy from reward, in `environment::cart_pole{}`, for example, or in the
   /// environments that a factory makes.

@@ -146,7 +146,8 @@ swarm_options with_start(swarm_options options, const actors::plug_ins& own,
     throw invalid_swarm("--start-from", "objective.start names a point too; remove either");
   options.start_point = start_point_in(
       *wishes.start_from,
-      !own.objective && std::holds_alternative<objective::training_loss>(options.objective));
+      !own.objective && std::holds_alternative<objective::training_loss>(options.objective),
+      options.search.variables);
   return options;
 }
 

@@ -256,11 +256,11 @@ std::string html_report(const report_input& input, std::span<const report_input>
   const run_result& r = input.result;
   const bool is_tour = input.objective && !input.objective->cities.empty();
   const auto point = is_tour || input.has_earlier_layout ? "" : best_point_figure(r);
-  const auto figures =
-      r.search ? improvements_figure(*r.search) + (r.refused_by_peer.empty() ? "" : audit_figure(r))
-               : figures_of(input) + refusals_figure(r) + peers_of(r) +
-                     audit_figure(r, !input.has_earlier_layout) + topology_figure(input) +
-                     bytes_figure(r) + durations_of(input);
+  const auto figures = r.search
+                           ? (r.refused_by_peer.empty() ? "" : audit_figure(r))
+                           : figures_of(input) + refusals_figure(r) + peers_of(r) +
+                                 audit_figure(r, !input.has_earlier_layout) +
+                                 topology_figure(input) + bytes_figure(r) + durations_of(input);
   return page_around(input, header(input) + "\n" + point + tiles(input) +
                                 "\n<div class=\"plots\">\n" + compared(input, others) + figures +
                                 "\n</div>\n" + configuration_block(shown_configuration(input)) +

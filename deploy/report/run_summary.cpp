@@ -268,7 +268,8 @@ std::string search_summary(const run_result& result) {
   out += summary_line("stopped by", std::string(to_string(result.stopped_by)) +
                                         (result.detail.empty() ? "" : ": ") +
                                         printable(result.detail));
-  for (const auto& warning : result.warnings) out += summary_line("warning", printable(warning));
+  for (const auto& warning : result.warnings)
+    out += summary_line("warning", printable(warning.substr(0, warning.find('\n'))));
   if (std::isfinite(result.loss)) out += summary_line("best", value_text(result.loss));
   for (std::size_t i = 0; i < std::min(found.point.size(), variables_max); ++i) {
     out += summary_line(i == 0 ? "at" : "",

@@ -159,8 +159,7 @@ std::string search_tiles(const run_result& r) {
          tile("Evaluations", grouped(counts.evaluations),
               counts.budget > 0 ? "of a budget of " + grouped(counts.budget) : "all calls") +
          tile("Failed", grouped(counts.failed), "with those that took too long") +
-         tile("Checks", grouped(counts.checks), "of values that others reported") +
-         tile("Rounds", grouped(r.rounds), "closed") +
+         tile("Checks", grouped(counts.checks), "of other hosts' values") +
          tile("Time", describe(measure::seconds, r.seconds),
               r.virtual_seconds > 0 ? describe(measure::seconds, r.virtual_seconds) + " virtual"
                                     : "since the last start");

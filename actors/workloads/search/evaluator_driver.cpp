@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
+#include <csignal>
 #include <exception>
 #include <stop_token>
 #include <utility>
@@ -190,12 +191,15 @@ class objective_calls::evaluator final : public point_evaluator {
       return false;
     const auto made = std::make_shared<call_thread>();
     if (owner_->wake_) made->wake = [wake = owner_->wake_, node = node_] { wake(node); };
+    sigset_t signals;  // programs that the objective starts inherit those that are blocked
+    ::pthread_sigmask(SIG_SETMASK, nullptr, &signals);
     messages::start_process_thread(
         [made](const std::exception_ptr& /*problem*/) {
           made->note_ended();
           return messages::after_failure::end;
         },
-        [made, of = owner_->terms_, node = node_]() mutable {
+        [made, of = owner_->terms_, node = node_, signals]() mutable {
+          ::pthread_sigmask(SIG_SETMASK, &signals, nullptr);
           made->run(*of, node);
           of.reset();  // the objective must not outlive the run, unless it was abandoned
           made->note_ended();

@@ -207,6 +207,13 @@ search_step search_coordinator::ending_of(search_end end) const {
             .detail = "all " + std::to_string(all.size()) +
                       " evaluations have failed; the first: " + all.at(0)->result.error};
   }
+  if (end == search_end::no_checks) {
+    return {.end = stop_reason::evaluations_failed,
+            .detail =
+                "all evaluations of the coordinator's host have failed, so it cannot check the "
+                "others' values; the first: " +
+                search_.trusted_error()};
+  }
   if (end == search_end::failures) {
     const auto last_value = std::ranges::find_if(
         all.rbegin(), all.rend(), [](const auto& entry) { return entry->has_value(); });

@@ -86,7 +86,10 @@ void warn_of_claims(const journal& all, const optimizers::journal_summary& summa
            !accused.contains(entry->party) &&
            (!summary.best || optimizers::rank_of(*entry) < optimizers::rank_of(*summary.best));
   };
-  if (const auto open = std::ranges::find_if(all, is_open_claim); open != all.end()) {
+  const auto open = std::ranges::min_element(all, {}, [&](const auto& entry) {
+    return is_open_claim(entry) ? optimizers::rank_of(*entry) : HUGE_VAL;
+  });
+  if (open != all.end() && is_open_claim(*open)) {
     result.warn(run_cause::result_warning,
                 (*open)->party + " has reported the better value " + outputs_text(**open) +
                     " in evaluation " +
@@ -110,10 +113,11 @@ std::string false_claim_text(const journal& all, std::uint64_t check) {
                     grouped(measured.checks) + ", and that point gives " + outputs_text(measured) +
                     " here";
   if (measured.verdict == claim_verdict::doubtful)
-    return text + ", which its noise does not explain; the value is not used";
+    return text + ", which no noise measured here explains; the value is not used";
   return text +
-         " each time; it gets no more points\nhint: if it is trusted and only computes "
-         "differently, set aggregation.verify: {best: false, share: 0}";
+         " each time; it gets no more points\nhint: compare its objective with this host's; if "
+         "both "
+         "are right, set aggregation.verify: {best: false, share: 0}";
 }
 
 void add_search_outcome(const journal& all, const optimizers::search_terms& terms,

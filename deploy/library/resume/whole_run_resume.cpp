@@ -94,11 +94,15 @@ void whole_run::find_own_checkpoint() {
   wishes_.resume = path;
   recording_.resumed_from = path.string();
   if (wishes_.before_list_change) return;
-  tell(run_news::kind::remark,
+  // The files of a program are compared, but nothing tells whether a function is still the same.
+  const bool has_function =
+      options_.has_shared_search() && std::holds_alternative<objective::none>(options_.objective);
+  tell(has_function ? run_news::kind::warning : run_news::kind::remark,
        "the unfinished run in " + path.string() + " continues" +
            (options_.has_shared_search() ? ""
                                          : " after round " + std::to_string(found->round.value)) +
-           "; delete that file to begin anew");
+           "; delete that file to begin anew" +
+           (has_function ? " if the objective has changed" : ""));
 }
 
 void whole_run::mark_finished(const run_result& result) const {

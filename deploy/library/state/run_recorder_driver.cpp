@@ -235,8 +235,10 @@ void run_recorder::follow_rounds(actors::plan& run, actors::run_settings& settin
 void run_recorder::conclude(const report_input& input) {
   if (!log_) return;
   const auto& result = input.result;
-  keeps_earlier_ =
-      options_.directory && result.per_round.empty() && !result.succeeded() && has_earlier_report();
+  const bool has_values =
+      result.search && result.search->counts.evaluations > result.search->counts.failed;
+  keeps_earlier_ = options_.directory && result.per_round.empty() && !has_values &&
+                   !result.succeeded() && has_earlier_report();
   if (!options_.directory || keeps_earlier_) return log_->finish();
   keep_earlier_run(result.run_id);
   actors::file_digests files;

@@ -46,6 +46,7 @@ void deployment_view::complete(round_report& round) {
       round.live_elsewhere += hosts_[i].nodes;
     }
   }
+  if (round.search) round.live_elsewhere = 0;  // its coordinator has counted all workers
   round.live_nodes += round.live_elsewhere;
   if (const auto slowest = counters_->slowest.load(); slowest < counters_->each.size())
     round.slowest_host = counters_->each[slowest].name;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 #include "actors/core/checkpoint/resume.hpp"
@@ -100,6 +101,7 @@ class search_service final : public run_service {
   void checkpoint_tried(bool written) override { is_checkpoint_written_ = written; }
 
   void after_run(const run_result& /*result*/) override {
+    if (log_.open()) ::flock(log_.number(), LOCK_UN);  // a forked child may share it
     log_.close();
     std::error_code missing;
     if (!log_path_.empty() && is_checkpoint_written_ && search_->is_saved())
@@ -116,6 +118,10 @@ class search_service final : public run_service {
     std::array<std::byte, 32> key{};
     if (saved.memories.size() == 1 && messages::from_hex(digits, key)) {
       earlier_log_ = log_beside(state_.wishes.resume.value(), digits);
+      const actors::descriptor file(::open(earlier_log_.c_str(), O_RDONLY | O_CLOEXEC));
+      if (file.open() && ::flock(file.number(), LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK)
+        throw invalid_swarm("checkpoint.path", "another process is running the search of " +
+                                                   state_.wishes.resume.value().string());
       std::error_code missing;
       const auto log = exists(earlier_log_, missing) ? read_whole(earlier_log_) : std::string();
       if (!log) throw invalid_swarm("--resume", log.error());
@@ -148,6 +154,7 @@ class search_service final : public run_service {
     log_ = actors::descriptor(::open(log_path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666));
     if (!log_.open())
       throw invalid_swarm("checkpoint.path", actors::why(log_path_, "cannot be made"));
+    ::flock(log_.number(), LOCK_EX | LOCK_NB);  // a file system may have no locks
     actors::flush_directory(log_path_.parent_path());
     search_->on_entries = [this](actors::running_search::entries added) { append(added); };
   }

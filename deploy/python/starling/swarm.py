@@ -10,10 +10,10 @@ from starling import callbacks as _callbacks
 from starling._gymnasium import adapters_for
 from starling._members import settings
 from starling._members.keywords import reject_unknown, whole_number
-from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_options
+from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_bounds, read_options
 from starling._members.run import Run, Warner
 from starling._search.search import Search
-from starling.client import Config, NumPyClient, Parameters
+from starling.client import Array, Config, NumPyClient, Parameters
 from starling.result import Result
 from starling.running import RunningSwarm
 
@@ -33,9 +33,10 @@ Callback = Callable[[Mapping[str, Any]], None]
 _SWARM = ("file", *settings.SHORTCUTS, *settings.SECTIONS)
 _TRAIN = ("client", "rounds", *RUN_KEYWORDS, "host", *HOST_KEYWORDS)
 _MINIMISE = ("objective", "low", "high", "batched", "rounds", "on_round", "threads", "callbacks",
-             "progress", "start", "variables", "constraints", "evaluations", "time_limit", "target",
+             "progress", "start", "constraints", "evaluations", "time_limit", "target",
              "processes", "on_news", "virtual_time", "report", "metrics", "resume", "start_from",
              "signing_key", "events", "background_checkpoints", "host", *HOST_KEYWORDS)
+_SEARCH = ("objective", "variables", *_MINIMISE[3:])
 _LEARN = ("environment", *(name for name in _TRAIN if name != "client"))
 _JOIN = ("client", *RUN_KEYWORDS, *(name for name in HOST_KEYWORDS if name != "key"))
 
@@ -219,39 +220,31 @@ class Swarm:
                 raise ValueError("environment: pass one, or set environment.kind")
         return run.execute(None, environment if callable(environment) else None)
 
-    def minimise(self, objective: Callable[[Any], Any] | Sequence[str] | None = None,
-                 low: Sequence[float] | None = None, high: Sequence[float] | None = None, *,
-                 batched: bool = False, rounds: int | None = None,
+    def minimise(self, objective: Callable[[Array], Any], low: Sequence[float],
+                 high: Sequence[float], *, batched: bool = False, rounds: int | None = None,
                  on_round: Callback | None = None, threads: int = 0,
                  callbacks: Sequence[_callbacks.Callback] = (), progress: bool | None = None,
-                 start: Sequence[float] | Mapping[str, Any] | None = None,
-                 variables: Mapping[str, Any] | None = None,
-                 constraints: Sequence[str] | None = None, evaluations: int | None = None,
-                 time_limit: float | str | timedelta | None = None, target: float | None = None,
-                 processes: bool = False, **options: Any) -> Result:
-        """Searches for the minimum of a function or a program.
+                 start: Sequence[float] | None = None, constraints: Sequence[str] | None = None,
+                 evaluations: int | None = None, time_limit: float | str | timedelta | None = None,
+                 target: float | None = None, processes: bool = False, **options: Any) -> Result:
+        """Searches for the minimum of a function within bounds. `search` takes named variables.
 
         The section `strategy` names the optimizer. The default is CMA-ES in edition 2, and with
-        `variables`, `constraints`, `evaluations` or `time_limit`; otherwise a particle swarm.
+        `constraints`, `evaluations` or `time_limit`; otherwise a particle swarm.
         A call that raises an `Exception` or returns NaN has failed, and the search goes on. If
         all calls fail, the first exception is raised here.
 
         Args:
-            objective: Takes a point and returns its value. The point is an array of d numbers, or
-                with `variables` a dict. A list is a program and its arguments, as in
-                `objective.command`. Default: what the section `objective` names.
+            objective: Takes a point, an array of d numbers, and returns its value.
             low: The lower bound of each coordinate.
             high: The upper bound of each coordinate.
-            batched: `objective` takes n × d numbers, or a list of dicts, and returns n values.
+            batched: `objective` takes n × d numbers and returns n values.
             rounds: Overrides `rounds.max`.
             on_round: Called with each round's entry of the history.
             threads: How many calls run at the same time; 0: one for each core.
             callbacks: Instances of `starling.callbacks.Callback`.
             progress: Whether to show a progress bar. Default: in terminals and notebooks.
             start: A point to start from; overrides `objective.start`.
-            variables: Instead of `low` and `high`, for each name: `(low, high)`,
-                `(low, high, "logarithmic")`, `(low, high, "integer")`, a `range`, a list of
-                choices, a fixed value, or a dict as in `objective.variables`.
             constraints: The names of further outputs, none of which is above 0 at a feasible
                 point. `objective` then returns the value and these in order, or a dict with
                 "value" and these.
@@ -271,16 +264,51 @@ class Swarm:
             ValueError: A setting or a bound is wrong.
             RunFailed: The run ended before its work was done, or no point was feasible.
         """
-        reject_unknown("minimise", options, _MINIMISE, dict.fromkeys(_SWARM, "Swarm"))
-        checked = read_options(dict(on_round=on_round, threads=threads, callbacks=callbacks,
-                                    progress=progress, **options), False)
-        search = Search(objective, low, high, variables, start, dict(
-            constraints=constraints, evaluations=evaluations, time_limit=time_limit, target=target))
+        reject_unknown("minimise", options, _MINIMISE,
+                       {**dict.fromkeys(_SWARM, "Swarm"), "variables": "search"})
+        if not callable(objective):
+            raise TypeError(f"objective: expected a function, found {objective!r:.60}")
+        if isinstance(low, Mapping):
+            raise TypeError("low: expected numbers; search() takes a dict of variables")
+        return self._search(Search(objective, read_bounds(low, high), None, start), dict(
+            batched=batched, rounds=rounds, on_round=on_round, threads=threads, callbacks=callbacks,
+            progress=progress, constraints=constraints, evaluations=evaluations,
+            time_limit=time_limit, target=target, processes=processes, **options))
+
+    def search(self, objective: Callable[[Any], Any] | Sequence[str] | None = None,
+               variables: Mapping[str, Any] | None = None, *,
+               start: Mapping[str, Any] | Sequence[float] | None = None, **options: Any) -> Result:
+        """Minimises a function or a program of named variables, by default with CMA-ES.
+
+        Args:
+            objective: Takes a dict with each variable, or with `batched` a list of them, and
+                returns what `minimise` expects. A list is a program and its arguments, as in
+                `objective.command`. Default: what the section `objective` names.
+            variables: For each name: `(low, high)`, `(low, high, "logarithmic")`,
+                `(low, high, "integer")`, a `range`, a list of choices, a fixed value, or a dict as
+                in `objective.variables`. Default: that key.
+            start: A point to start from.
+            **options: The keywords of `minimise`, such as `evaluations` and `constraints`.
+
+        Returns:
+            The lowest value found as `loss`, its point as `point`, and all calls as `evaluations`.
+
+        Raises:
+            TypeError: A keyword is unknown.
+            ValueError: A setting or a variable is wrong.
+            RunFailed: The run ended before its work was done, or no point was feasible.
+        """
+        reject_unknown("search", options, _SEARCH,
+                       {**dict.fromkeys(_SWARM, "Swarm"), "low": "minimise", "high": "minimise"})
+        return self._search(Search(objective, ([], []), variables, start), options)
+
+    def _search(self, search: Search, options: Mapping[str, Any]) -> Result:
+        checked = read_options(options, False)
         if self._file is None and "strategy" not in self._sections:
             checked.native["default_optimizer"] = True
-        text = self._text(rounds, {"objective": search.section or None})
-        return search.execute(Run(text, self._file or "", checked, self._rule), bool(batched),
-                              bool(processes))
+        text = self._text(options.get("rounds"), {"objective": search.section(options) or None})
+        return search.execute(Run(text, self._file or "", checked, self._rule),
+                              bool(options.get("batched")), bool(options.get("processes")))
 
     def describe(self, *, parameters: int | None = None, threads: int = 0) -> dict[str, Any]:
         """Estimates the memory of a run without allocating it, as `starling describe` does.

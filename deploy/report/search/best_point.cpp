@@ -28,6 +28,35 @@ std::string best_point_sentence(const run_result& result, std::size_t left_out) 
                        : text + " run.json has its " + grouped(left_out) + " further coordinates.";
 }
 
+/// The best value against the calls, also those before a resume; empty where they are not known.
+std::string improvements_figure(const search_outcome& found) {
+  constexpr std::uint64_t points_max = 400;
+  if (found.improvements.empty()) return {};
+  const auto last = std::max(found.counts.evaluations, found.improvements.back().evaluation);
+  const auto first = std::min(found.improvements.front().evaluation, last);
+  const auto step = (last - first) / points_max + 1;
+  line_plot plot;
+  plot.name = "Best value over evaluations";
+  plot.x.step = static_cast<double>(step);
+  plot.x.title = "evaluations";
+  plot.x.unit = measure::count;
+  plot.x.regular = false;
+  plot.y = {.unit = measure::real, .may_be_log = true};
+  series best{"best", "accent", {}};
+  auto next = found.improvements.begin();
+  for (auto calls = first;; calls += std::min(step, last - calls)) {
+    while (next != found.improvements.end() && next->evaluation <= calls) ++next;
+    plot.x.at.push_back(static_cast<double>(calls));
+    plot.x.names.push_back(grouped(calls) + " evaluations");
+    best.values.push_back(std::prev(next)->value);
+    if (calls == last) break;
+  }
+  plot.lines = {std::move(best)};
+  return figure_block("Convergence",
+                      "The best feasible value so far, against all calls of the objective.", "",
+                      draw(plot));
+}
+
 }  // namespace
 
 std::string value_text(const optimizers::variable_value& value) {
@@ -62,41 +91,15 @@ std::string best_point_figure(const run_result& result) {
   }
   return "<style>table.audit.point { width: auto; } table.audit.point th, table.audit.point td { "
          "text-align: left; padding-right: 32px; }</style>"
-         "<div class=\"plots\"><figure class=\"wide\"><figcaption><h2>Best point</h2><p>" +
+         "<div class=\"plots\" style=\"margin-bottom: 14px\"><figure><figcaption><h2>Best "
+         "point</h2><p>" +
          escaped(best_point_sentence(result, size - shown)) +
          "</p></figcaption><div class=\"scroll\"><table class=\"audit "
          "point\"><thead><tr><th>Name</th>"
          "<th>Value</th><th>" +
          (found != nullptr ? "Range" : "") + "</th></tr></thead><tbody>" + rows +
-         "</tbody></table></div></figure></div>\n";
-}
-
-std::string improvements_figure(const search_outcome& found) {
-  constexpr std::uint64_t points_max = 400;
-  if (found.improvements.empty()) return {};
-  const auto last = std::max(found.counts.evaluations, found.improvements.back().evaluation);
-  const auto first = std::min(found.improvements.front().evaluation, last);
-  const auto step = (last - first) / points_max + 1;
-  line_plot plot;
-  plot.name = "Best value over evaluations";
-  plot.x.step = static_cast<double>(step);
-  plot.x.title = "evaluations";
-  plot.x.unit = measure::count;
-  plot.x.regular = false;
-  plot.y = {.unit = measure::real, .may_be_log = true};
-  series best{"best", "accent", {}};
-  auto next = found.improvements.begin();
-  for (auto calls = first;; calls += std::min(step, last - calls)) {
-    while (next != found.improvements.end() && next->evaluation <= calls) ++next;
-    plot.x.at.push_back(static_cast<double>(calls));
-    plot.x.names.push_back(grouped(calls) + " evaluations");
-    best.values.push_back(std::prev(next)->value);
-    if (calls == last) break;
-  }
-  plot.lines = {std::move(best)};
-  return figure_block("Convergence",
-                      "The best feasible value so far, against all calls of the objective.", "",
-                      draw(plot), "wide");
+         "</tbody></table></div></figure>" + (found != nullptr ? improvements_figure(*found) : "") +
+         "</div>\n";
 }
 
 }  // namespace starling::deploy

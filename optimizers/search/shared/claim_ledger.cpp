@@ -49,10 +49,10 @@ claim_verdict claim_ledger::judge(const journal& all, std::uint64_t position,
   open_.erase(position);
   const auto& claimed = *all[position - 1];
   claims_.erase(order_of(claimed));
-  const bool has_lied =
-      verdict == claim_verdict::disproved ||
-      (verdict == claim_verdict::doubtful && ++doubts_[claimed.party] >= doubts_max);
-  if (!has_lied) return verdict;
+  if (verdict != claim_verdict::disproved && verdict != claim_verdict::doubtful) return verdict;
+  // Noise may come only now and then, so each of several claims gets all its calls.
+  noise_.repeats_exactly = false;
+  if (++doubts_[claimed.party] < doubts_max) return claim_verdict::doubtful;
   excluded_.insert(claimed.party);
   const auto is_of_liar = [&](std::uint64_t at) { return all[at - 1]->party == claimed.party; };
   std::erase_if(claims_, [&](const auto& claim) { return is_of_liar(claim.second); });

@@ -170,6 +170,13 @@ bool shared_search::is_used_up() const {
   return idle_generations_ >= idle_generations_max * idle_populations_max;
 }
 
+/// The objective works for the others, and never for those who must confirm their values.
+bool shared_search::cannot_check() const {
+  constexpr std::uint64_t calls_min = 8;
+  return terms_.checks_best && trusted_.values == 0 && trusted_.failures >= calls_min &&
+         untrusted_.values >= std::max(calls_min, 3 * untrusted_.failures);
+}
+
 bool shared_search::has_too_many_failures() const {
   return failures_in_a_row_ >=
          (summary_.failed == summary_.entries ? first_failures_max : later_failures_max);
@@ -184,7 +191,7 @@ search_task shared_search::hand_out(std::uint64_t number, bool is_trusted) {
 }
 
 std::optional<search_task> shared_search::take(bool is_trusted) {
-  if (calls_left() == 0 || has_too_many_failures()) return std::nullopt;
+  if (calls_left() == 0 || has_too_many_failures() || cannot_check()) return std::nullopt;
   const bool is_near_end = terms_.checks_best && calls_left() <= reserved_calls;
 
   if (is_near_end || ending_ || is_used_up()) claims_.check_best(journal_);
@@ -249,6 +256,9 @@ void shared_search::record(std::uint64_t number, evaluation_result result,
                       .needs_check = !by.is_trusted && terms_.checks_best,
                       .checks = found->second.checks};
   --running_;
+  auto& counts = by.is_trusted ? trusted_ : untrusted_;
+  ++(entry.has_value() ? counts.values : counts.failures);
+  if (by.is_trusted && trusted_error_.empty()) trusted_error_ = entry.result.error;
   if (entry.checks != 0) {
     entry.verdict = claims_.judge(journal_, entry.checks, entry.result);
     pending_.erase(found);
@@ -305,6 +315,7 @@ std::optional<search_end> shared_search::end() const {
     return ending_ == search_end::target ? search_end::target : search_end::budget;
   if (has_too_many_failures())
     return running_ == 0 ? std::optional(search_end::failures) : std::nullopt;
+  if (cannot_check()) return running_ == 0 ? std::optional(search_end::no_checks) : std::nullopt;
   if (claims_.has_claims()) return std::nullopt;
 
   if (!ending_ && is_used_up() && pending_.empty()) return search_end::exhausted;

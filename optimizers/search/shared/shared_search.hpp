@@ -50,7 +50,15 @@ struct search_task {
   messages::tensor point{};
 };
 
-enum class search_end : unsigned char { budget, rounds, target, patience, exhausted, failures };
+enum class search_end : unsigned char {
+  budget,
+  rounds,
+  target,
+  patience,
+  exhausted,
+  failures,
+  no_checks
+};
 
 /// One population and the journal of its evaluations, which is its budget, its cache and its state.
 ///
@@ -82,6 +90,8 @@ class shared_search {
   [[nodiscard]] bool is_excluded(const std::string& party) const {
     return claims_.is_excluded(party);
   }
+  /// Of the first call that a trusted worker has failed.
+  [[nodiscard]] const std::string& trusted_error() const { return trusted_error_; }
   /// The population has not asked for the points of `earlier` again, as after a change of its code.
   [[nodiscard]] bool has_diverged() const { return has_diverged_; }
 
@@ -113,6 +123,7 @@ class shared_search {
   search_task hand_out(std::uint64_t number, bool is_trusted);
   [[nodiscard]] std::uint64_t calls_left() const;
   [[nodiscard]] bool has_too_many_failures() const;
+  [[nodiscard]] bool cannot_check() const;
   [[nodiscard]] bool is_used_up() const;
 
   search_terms terms_;
@@ -138,6 +149,12 @@ class shared_search {
   double patience_rank_ = worst_value;
   std::uint64_t rounds_in_vain_ = 0;
   std::uint64_t failures_in_a_row_ = 0;
+  struct call_counts {
+    std::uint64_t values = 0;
+    std::uint64_t failures = 0;
+  };
+  call_counts trusted_, untrusted_;  ///< Since it was made.
+  std::string trusted_error_;
   std::optional<search_end> ending_;  ///< Only the best claim is still to be checked.
   bool is_replaying_ = false;
   std::size_t replayed_ = 0;  ///< Entries.

@@ -83,6 +83,21 @@ class Slurm(runs.Runs, runs.Workplace):
         self.call(*words.split())
         self.assertGreater(self.result("run")["swarm_model"]["accuracy"], 0.9)
 
+    def test_a_search_is_preempted_and_meets_its_budget(self):
+        self.write("simulate.sh", 'sleep 0.3; echo "$((($1 - 7) * ($1 - 7)))"\n')
+        self.write("search.yaml", {"swarm": {"edition": 2, "nodes": 3}, "objective": {
+            "kind": "process", "command": ["sh", "simulate.sh", "{n}"], "evaluations": 200,
+            "variables": [{"name": "n", "kind": "integer", "low": -50, "high": 50},
+                          {"name": "unused", "low": 0, "high": 1}]}})
+        self.up("run", "--detach", file="search.yaml")
+        self.await_round("run", 3)
+        self.disturb("run", 1)
+        self.call("attach", "run")
+        found = self.result("run")["search"]
+        self.assertEqual((found["evaluations"], found["failed"], found["point"][0]["value"]),
+                         (200, 0, 7))
+        self.assertEqual(len((self.folder / "run/evaluations.csv").read_text().splitlines()), 201)
+
     def test_what_slurm_rejects_leaves_nothing_behind(self):
         said = self.up("run", "--sbatch=--partition=none", status=2)
         self.assertTrue(re.search("invalid partition", said, re.I), said)

@@ -1,4 +1,4 @@
-"""`minimise` with named variables, budgets, failures, processes and the keywords of `train`."""
+"""`minimise` and `search`: variables, budgets, failures, processes and the keywords of `train`."""
 import csv
 import math
 import os
@@ -34,7 +34,7 @@ def test_named_variables_keep_their_python_values():
         value += (point["bias"] is not False) + (point["act"] is not math.tanh)
         return {"value": value + (point["code"] != "007"), "size": point["layers"] - 2}
 
-    result = swarm().minimise(simulate, evaluations=900, constraints=["size"], variables={
+    result = swarm().search(simulate, evaluations=900, constraints=["size"], variables={
         "rate": (1e-6, 1, "logarithmic"), "layers": range(1, 9), "bias": [True, False, None],
         "act": [math.sin, math.tanh], "code": ["007", 7, 7.5], "name": "1e3"})
     assert len(seen) == result.figures["search"]["evaluations"] == 900
@@ -104,7 +104,7 @@ def test_a_process_that_crashes_or_hangs_is_a_failed_call(tmp_path):
             signal.pause()
         return point["n"]
 
-    result = swarm().minimise(simulate, variables={"n": range(1, 5)}, processes=True, time_limit=2)
+    result = swarm().search(simulate, variables={"n": range(1, 5)}, processes=True, time_limit=2)
     assert dict(zip(result.evaluations["n"], result.evaluations["status"])) == {
         1: "failed", 2: "timed_out", 3: "ok", 4: "ok"}
     assert not pathlib.Path("/proc", (tmp_path / "pid").read_text()).exists()
@@ -138,10 +138,50 @@ def test_a_killed_search_resumes_and_reports(tmp_path):
         swarm().minimise(bowl, [-5] * 4, [0] * 4, evaluations=70, resume=tmp_path / "saved")
 
 
+def test_an_automatic_resume_warns_and_a_second_process_is_rejected(tmp_path):
+    search, calls, said = swarm(checkpoint={"path": tmp_path / "saved"}), iter(range(999)), []
+
+    def interrupted(x):
+        if next(calls) == 20:
+            with pytest.raises(ValueError, match="another process is running") as rejected:
+                search.minimise(bowl, *BOX, evaluations=60, resume=tmp_path / "saved")
+            said.append(rejected.value)
+            raise KeyboardInterrupt
+        return bowl(x)
+
+    with pytest.raises(KeyboardInterrupt):
+        search.minimise(interrupted, *BOX, evaluations=60, threads=1)
+    assert said
+    with pytest.warns(UserWarning, match="begin anew if the objective has changed"):
+        search.minimise(bowl, *BOX, evaluations=60)
+
+
+def test_a_start_is_taken_by_name_and_value(tmp_path):
+    earlier = swarm().search(lambda p: p["x"] + (p["kind"] != "c"), evaluations=99,
+                             variables={"x": (1, 2), "kind": list("abc")}, report=tmp_path)
+    later = swarm().search(lambda p: 0, evaluations=1, start_from=tmp_path,
+                           variables={"kind": list("czb"), "x": (0, 9), "y": 4})
+    assert later.point == {**earlier.point, "y": 4}
+    for variables, message in ({"z": (0, 1)}, "no variable z"), ({"kind": list("ab")}, "kind = c"):
+        with pytest.raises(ValueError, match=message):
+            swarm().search(lambda p: 0, start_from=tmp_path, variables=variables)
+
+
+def test_a_masked_value_has_failed_and_a_call_blocks_no_signal():
+    blocked = set()
+
+    def masked(x):
+        blocked.update(signal.pthread_sigmask(signal.SIG_BLOCK, []))
+        return np.ma.masked if x[0] > 3 else 5 + x[0] ** 2
+
+    assert swarm().minimise(masked, [-5], [5], evaluations=200).loss == pytest.approx(5)
+    assert not blocked & {signal.SIGINT, signal.SIGTERM}
+
+
 def test_a_program_a_start_and_a_target():
-    result = swarm().minimise(["sh", "-c", 'echo $(($0 * $0 - 9))', "{n}"], target=-9, threads=1,
-                              variables={"n": (-900, 900, "integer"), "kind": ["a", "b"]},
-                              start={"n": 500, "kind": "b"})
+    result = swarm().search(["sh", "-c", 'echo $(($0 * $0 - 9))', "{n}"], target=-9, threads=1,
+                            variables={"n": (-900, 900, "integer"), "kind": ["a", "b"]},
+                            start={"n": 500, "kind": "b"})
     assert (result.evaluations["n"][0], result.evaluations["kind"][0]) == (500, "b")
     assert (result.loss, result.point["n"]) == (-9, 0)
 
@@ -149,19 +189,20 @@ def test_a_program_a_start_and_a_target():
 def test_variables_of_a_swarm_file(tmp_path):
     (tmp_path / "s.yaml").write_text("swarm: {edition: 2}\nobjective:\n  evaluations: 200\n"
                                      "  variables: [{name: x, low: 0, high: 9}]\n")
-    result = starling.Swarm(tmp_path / "s.yaml").minimise(lambda point: (point["x"] - 2) ** 2)
+    result = starling.Swarm(tmp_path / "s.yaml").search(lambda point: (point["x"] - 2) ** 2)
     assert result.point["x"] == pytest.approx(2, abs=1e-3)
 
 
 @pytest.mark.parametrize("objective, keywords, message", [
-    (bowl, {}, "either low and high, or variables"),
-    (bowl, dict(low=[0], high=[1], variables={"a": (0, 1)}), "each has its own bounds"),
+    (bowl, {}, "variables: pass them"),
+    (bowl, dict(low=[0], high=[1], variables={"a": (0, 1)}), "is a keyword of search"),
     (bowl, dict(variables={"a": [0, 1]}), r"write \(0, 1\) for a range"),
     (bowl, dict(variables={"a": ("x", "y")}), "a list of choices"),
     (bowl, dict(variables={"a": (0, 1, "log")}), "logarithmic"),
     (bowl, dict(variables={"a": (0, 1, "logarithmic")}), "above 0"),
     (bowl, dict(variables={"a": (0, 1)}, start={"b": 1}), "a value for each of a"),
     (bowl, dict(variables={"value": (0, 1)}), "value"),
+    (bowl, dict(variables={"a": range(0, 10**9, 7)}), "at most 10000 choices"),
     (None, dict(variables={"a": (0, 1)}), "pass a function or a program"),
     (lambda x: None, dict(low=[0], high=[1]), "has returned None"),
     (lambda x: "1", dict(low=[0], high=[1]), "has returned '1'"),
@@ -169,4 +210,4 @@ def test_variables_of_a_swarm_file(tmp_path):
     (lambda x: {"value": 1}, dict(low=[0], high=[1], constraints=["g"]), "without 'g'")])
 def test_mistakes_are_named(objective, keywords, message):
     with pytest.raises((TypeError, ValueError), match=message):
-        swarm().minimise(objective, **keywords)
+        getattr(swarm(), "minimise" if "low" in keywords else "search")(objective, **keywords)

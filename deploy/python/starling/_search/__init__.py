@@ -1,1 +1,1 @@
-"""The Python side of `Swarm.minimise`."""
+"""The Python side of `Swarm.minimise` and `Swarm.search`."""

@@ -20,7 +20,8 @@ def columns_of(rows: Array, constraints: Sequence[str],
         if levels:
             is_uniform = len({isinstance(one, str) for one in levels}) == 1
             choices = np.array(levels, dtype=None if is_uniform else object)
-            columns[name] = choices[columns[name].astype(int)]
+            indices = columns[name] if len(levels) > 1 else np.zeros(len(rows))  # a fixed number
+            columns[name] = choices[indices.astype(int)]
         elif is_integer:
             columns[name] = columns[name].astype(np.int64)
     return columns

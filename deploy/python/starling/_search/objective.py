@@ -28,7 +28,7 @@ class Objective:
             return self._of_one(found)
         count = len(argument)
         if isinstance(found, Mapping):
-            found = np.transpose(self._in_order(found))
+            found = _numbers(self._in_order(found)).T
         elif isinstance(found, (list, tuple)):
             found = [self._in_order(one) if isinstance(one, Mapping) else one for one in found]
         table = _numbers(found)
@@ -66,4 +66,6 @@ def _numbers(found: Any) -> Array:
         found = found.tolist()
     if np.iscomplexobj(found):
         raise TypeError("the objective has returned a complex number; expected a real one")
+    if isinstance(found, np.ma.MaskedArray):
+        return np.asarray(found.astype(np.float64).filled(np.nan))
     return np.asarray(found, dtype=np.float64)

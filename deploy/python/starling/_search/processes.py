@@ -139,14 +139,14 @@ def _be_worker(channel: Connection, function: Callable[[Any], Any]) -> None:
         argument = channel.recv()
         try:
             answer = None, function(argument)
-        except Exception as error:
+        except (Exception, SystemExit) as error:
             answer = _portable(error), traceback.format_exc()
         _flush()
         channel.send(answer)
 
 
-def _portable(error: Exception) -> Any:
-    try:
-        return pickle.loads(pickle.dumps(error))
-    except Exception:
-        return RuntimeError(f"{type(error).__name__}: {error}")
+def _portable(error: BaseException) -> Any:
+    with contextlib.suppress(Exception):
+        if isinstance(error, Exception):
+            return pickle.loads(pickle.dumps(error))
+    return RuntimeError(f"{type(error).__name__}: {error}")

@@ -1,47 +1,54 @@
-"""One search, from the keywords of `minimise` to its result."""
+"""One search, from the arguments of `minimise` or `search` to its result."""
 from __future__ import annotations
 
 import contextlib
 import dataclasses
+import numbers
 from typing import Any, Callable, Mapping
 
 from starling import _events
-from starling._members.options import read_bounds
 from starling._members.run import Run
 from starling._search.objective import Objective
 from starling._search.processes import Processes
 from starling._search.variables import Variables
 from starling.result import Result, RunFailed
 
+_KEYS = "constraints", "evaluations", "time_limit", "target"
+
 
 class Search:
-    """`section` has the keys of the section `objective` that the keywords have set."""
+    """`box` has no coordinates where the variables have names."""
 
-    def __init__(self, objective: Any, low: Any, high: Any, variables: Mapping[str, Any] | None,
-                 start: Any, keys: Mapping[str, Any]) -> None:
+    def __init__(self, objective: Any, box: tuple[list[float], list[float]],
+                 variables: Mapping[str, Any] | None, start: Any) -> None:
         self._function = objective if callable(objective) else None
+        self._box = box
         self._variables = Variables() if variables is None else Variables.read(variables)
         self._first_error: Exception | None = None
         self._has_succeeded = False
-        self.section = {name: value for name, value in keys.items() if value is not None}
-        if isinstance(keys["constraints"], str):
-            self.section["constraints"] = [keys["constraints"]]
-        if isinstance(seconds := keys["time_limit"], (int, float)):
-            self.section["time_limit"] = f"{round(seconds * 1e6)}us"
+        self._keys: dict[str, Any] = {}
         if isinstance(objective, (list, tuple)):
-            self.section.update(kind="process", command=objective)
+            self._keys.update(kind="process", command=objective)
         elif objective is not None and self._function is None:
             raise TypeError("objective: expected a function, or a program and its arguments as a "
                             f"list; found {objective!r:.60}")
-        self._read_box(low, high)
         if self._variables.stated:
-            self.section["variables"] = self._variables.stated
+            self._keys["variables"] = self._variables.stated
         if isinstance(start, Mapping):
             if not self._variables.stated:
-                raise ValueError("start: a dict needs the keyword `variables`; or pass a list")
+                raise ValueError("start: a dict needs the argument `variables`; or pass a list")
             start = self._variables.coordinates(start)
         if start is not None:
-            self.section["start"] = [float(x) for x in start]
+            self._keys["start"] = [float(x) for x in start]
+
+    def section(self, keywords: Mapping[str, Any]) -> dict[str, Any]:
+        """Returns the keys of the section `objective` that the arguments set."""
+        keys = {name: keywords[name] for name in _KEYS if keywords.get(name) is not None}
+        if isinstance(keys.get("constraints"), str):
+            keys["constraints"] = [keys["constraints"]]
+        if isinstance(seconds := keys.get("time_limit"), numbers.Real):
+            keys["time_limit"] = f"{round(float(seconds) * 1e6)}us"
+        return {**self._keys, **keys}
 
     def execute(self, run: Run, batched: bool, processes: bool) -> Result:
         with _events.ending_on_error(run.options.native.get("events")), \
@@ -65,17 +72,6 @@ class Search:
                     raise failure from self._first_error
             raise self._first_error
 
-    def _read_box(self, low: Any, high: Any) -> None:
-        self._box: tuple[list[float], list[float]] = [], []
-        if low is None and high is None:
-            return
-        if self._variables.stated or self._function is None:
-            raise ValueError("low and high are for a function of an array; with `variables`, each "
-                             "has its own bounds")
-        if isinstance(low, Mapping):
-            raise TypeError("low: expected numbers; pass a dict as variables={...}")
-        self._box = read_bounds(() if low is None else low, () if high is None else high)
-
     def _check(self, info: Mapping[str, Any], has_function_keywords: bool) -> None:
         stated = info["keys_set"]
         if self._function is None:
@@ -83,8 +79,10 @@ class Search:
                 raise ValueError("objective: pass a function or a program, or set objective.kind")
             if has_function_keywords:
                 raise ValueError("batched and processes are for a Python function")
-        elif bool(self._box[0]) == ("objective.variables" in stated):
-            raise ValueError("pass either low and high, or variables")
+        elif self._box[0] and "objective.variables" in stated:
+            raise ValueError("objective.variables: the swarm has named variables; call search()")
+        elif not self._box[0] and "objective.variables" not in stated:
+            raise ValueError("variables: pass them, or set objective.variables")
 
     def _watched(self, call: Callable[[Any], Any]) -> Callable[[Any], Any]:
         def watched(argument: Any) -> Any:

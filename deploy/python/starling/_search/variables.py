@@ -7,6 +7,7 @@ from typing import Any, Mapping, Sequence
 
 from starling._members.settings import plain
 
+_CHOICES_MAX = 10_000
 _FORMS = ('(low, high), (low, high, "logarithmic"), (low, high, "integer"), a range, a list of '
           "choices, or one fixed value")
 
@@ -86,6 +87,9 @@ def _entry_of(name: str, form: Any) -> dict[str, Any]:
         raise TypeError(f"variables: {name}: a set has no order; pass a list of choices")
     if isinstance(form, str) or not (isinstance(form, Sequence) or getattr(form, "ndim", 0)):
         return {"value": form}
+    if len(form) > _CHOICES_MAX:
+        raise ValueError(f"variables: {name}: expected at most {_CHOICES_MAX} choices, found "
+                         f"{len(form)}; a range without a step may have any length")
     if not isinstance(form, range) and len(form) == 2 and all(map(_is_number, form)):
         low, high = plain(form)
         raise ValueError(f"variables: {name}: write ({low}, {high}) for a range, or "

@@ -237,6 +237,38 @@ TEST_CASE("shared search: a liar is excluded, and noise is no lie") {
   }
 }
 
+TEST_CASE("shared search: it ends early where only the trusted worker fails") {
+  auto terms = terms_of(starling::strategy::cma_es{}, 1500);
+  terms.checks_best = true;
+  shared_search search(terms);
+  work_with_stranger(
+      search,
+      [](auto) {
+        return evaluation_result{evaluation_status::failed, {}, "no licence"};
+      },
+      bowl_at);
+  CHECK(search.end() == search_end::no_checks);
+  CHECK(search.trusted_error() == "no licence");
+  CHECK(search.entries().size() < 20);
+}
+
+TEST_CASE("shared search: noise in a tenth of the calls is rarely taken for a lie") {
+  unsigned excluded = 0;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    auto terms = terms_of(starling::strategy::cma_es{}, 500);
+    terms.checks_best = true;
+    shared_search search(terms);
+    messages::random_source random(seed);
+    const auto with_outliers = [&](auto x) {
+      return evaluation_result{
+          .outputs = {bowl_at(x).outputs[0].value() - (random.below(10) == 0 ? 5 : 0)}};
+    };
+    work_with_stranger(search, with_outliers, with_outliers);
+    if (search.is_excluded("far")) ++excluded;
+  }
+  CHECK(excluded <= 25);  // 18 calls miss such noise in 15 % of the searches
+}
+
 TEST_CASE("unit box: any coordinates give a point that its variables accept") {
   const variables all{variable::real("a", -1e308, 1e308), variable::logarithmic("b", 1e-300, 1e300),
                       variable::fixed("c", 2), variable::integer("d", -3, 3),
