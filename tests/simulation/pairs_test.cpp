@@ -6,6 +6,7 @@
 
 #include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
+#include "optimizers/search/shared/journal_bytes.hpp"
 #include "tests/simulation/pair_parameters.hpp"
 #include "tests/simulation/pair_runs.hpp"
 
@@ -96,9 +97,18 @@ std::string check_resuming(const settings& all) {
   if (written.empty()) return "it ends before its first checkpoint";
   if (!run.options.radio.agents.empty()) return {};  // firmware keeps its state to itself
   const auto rest = resumed(run, run.checkpoints.front());
-  const bool same = rest.succeeded() && rest.rounds == run.result.rounds &&
-                    final_models(rest) == final_models(run.result) &&
-                    rest.metrics == run.result.metrics;
+  // Which calls end first, and which of them a liar gets, is not part of a search's journal.
+  const bool follows_timing = rest.search && (run.options.rounds.mode == round_mode::asynchronous ||
+                                              run.options.adversaries.count > 0);
+  const auto keeps_journal = [&] {
+    const auto& saved = run.checkpoints.front().memories.front();
+    const auto bytes = optimizers::journal_bytes(rest.search->journal);
+    return bytes.size() >= saved.size() && std::equal(saved.begin(), saved.end(), bytes.begin());
+  };
+  const bool same =
+      rest.succeeded() && rest.rounds == run.result.rounds &&
+      (follows_timing ? keeps_journal() : final_models(rest) == final_models(run.result)) &&
+      rest.metrics == run.result.metrics;
   return same ? "" : "the resumed run ends with other bits";
 }
 

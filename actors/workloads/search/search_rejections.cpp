@@ -27,6 +27,14 @@ void reject_with_shared_search(std::vector<incompatibility>& rows) {
         [](facts f) { return f.options.needs_shared_search(); }},
        "these need one population with one journal",
        "remove objective.shared"});
+  rows.push_back({{"the program's own clients",
+                   [](facts f) {
+                     return f.task_known() && !f.searches &&
+                            !std::holds_alternative<objective::none>(f.options.objective);
+                   }},
+                  shared_search_feature,
+                  "they train a model",
+                  "remove objective.kind and the other keys of that section"});
   rows.push_back(
       {{"objective.kind: none", [](facts f) { return f.task_known() && !f.searches; }},
        {"objective.shared, variables, constraints, evaluations, time_limit or target",
@@ -88,6 +96,10 @@ void warn_with_shared_search(std::vector<incompatibility>& rows) {
                    "rounds.staleness_exponent, rounds.deadline_deviations, evaluation.every"},
                   shared_search_feature,
                   "a point that fails or is lost does not hold up the others"});
+  rows.push_back({{"rounds.mode: semi_synchronous",
+                   [](facts f) { return f.options.rounds.mode == round_mode::semi_synchronous; }},
+                  shared_search_feature,
+                  "a generation needs all its values, unless the mode is asynchronous"});
 }
 
 }  // namespace starling::actors

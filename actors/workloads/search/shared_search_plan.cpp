@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/core/compatibility/rule_limits.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/core/task/optimizing.hpp"
@@ -102,9 +103,9 @@ void check_start(const optimizers::search_terms& terms) {
                           : one.kind == objective::variable_kind::fixed
                               ? optimizers::shortest_text(optimizers::fixed_coordinate(one))
                               : optimizers::range_text(one);
-    throw invalid_swarm("objective.start", what + optimizers::shortest_text(start[i]) +
-                                               " as coordinate " + std::to_string(i) + ", " +
-                                               one.name + " (accepted: " + accepted + ')');
+    auto text = what + optimizers::shortest_text(start[i]) + " as coordinate " + std::to_string(i);
+    text.append(", ").append(one.name).append(" (accepted: ").append(accepted) += ')';
+    throw invalid_swarm("objective.start", text);
   }
 }
 
@@ -194,13 +195,14 @@ plan plan_shared_search(swarm_options options, const plug_ins& own, const run_co
   }
   run.graph = *make_runnable_topology(starling::topology::star{}, o.nodes, o.seed);
   place_and_check_nodes(o, own, *run.graph);
+  if (o.secure_aggregation.enabled) modules().add_buckets(run);  // the table reads them
   run.live.terms = terms_of(run);
   choose_best(o, own);
   auto rule = in_force(o.aggregation);
   if (!rule) throw invalid_swarm("aggregation.rule", rule.error());
   run.live.rules = std::make_shared<rule_schedule>(*std::move(rule));
   // To the monitor and to the hosts, its rounds are those of a synchronous star.
-  o.rounds.mode = round_mode::synchronous;
+  if (o.rounds.mode == round_mode::asynchronous) o.rounds.mode = round_mode::synchronous;
   check_compatibility({run, own, context});
   check_variables(o);
   o.topology = starling::topology::star{};

@@ -42,7 +42,7 @@ std::vector<round_report> progress::add_search_step(const member_report& report,
     plan_->on_round_model(closed.round, report.model);
   result_.per_round.push_back(closed);
   // A checkpoint has the whole journal, and the log each call since, so a long one is saved rarely.
-  constexpr std::uint64_t short_journal_max = 1024;
+  constexpr std::uint64_t short_journal_max = 4096;
   const bool is_due =
       std::has_single_bit(result_.per_round.size()) ||
       (step.counts.evaluations <= short_journal_max && plan_->checkpointed(report.round));

@@ -67,5 +67,5 @@ def _numbers(found: Any) -> Array:
     if np.iscomplexobj(found):
         raise TypeError("the objective has returned a complex number; expected a real one")
     if isinstance(found, np.ma.MaskedArray):
-        return np.asarray(found.astype(np.float64).filled(np.nan))
+        return np.where(found.mask, np.nan, np.asarray(found, dtype=np.float64))
     return np.asarray(found, dtype=np.float64)

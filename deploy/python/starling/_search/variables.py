@@ -5,6 +5,8 @@ import dataclasses
 import numbers
 from typing import Any, Mapping, Sequence
 
+import numpy as np
+
 from starling._members.settings import plain
 
 _CHOICES_MAX = 10_000
@@ -85,7 +87,7 @@ def _entry_of(name: str, form: Any) -> dict[str, Any]:
         raise TypeError(f"variables: {name}: expected {_FORMS}; found {form!r:.60}")
     if isinstance(form, (set, frozenset)):
         raise TypeError(f"variables: {name}: a set has no order; pass a list of choices")
-    if isinstance(form, str) or not (isinstance(form, Sequence) or getattr(form, "ndim", 0)):
+    if isinstance(form, str) or not (isinstance(form, Sequence) or np.ndim(form) > 0):
         return {"value": form}
     if len(form) > _CHOICES_MAX:
         raise ValueError(f"variables: {name}: expected at most {_CHOICES_MAX} choices, found "
