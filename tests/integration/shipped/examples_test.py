@@ -52,7 +52,8 @@ class Examples(Installed):
                     shutil.rmtree(self.folder / "hosts", ignore_errors=True)
                     self.assertNotIn("warning", self.call("starling", "provision", file))
                 run = self.start("starling", "run", file, *FLAGS.get(file, ()))
-                self.wait_for(run, r"^round 1/\d+ .* accepted [1-9]")
+                self.wait_for(run, r"^evaluations .* best \d" if "/search/" in file
+                              else r"^round 1/\d+ .* accepted [1-9]")
                 self.end(run)
 
     def test_each_attack_grid_finishes_a_cell(self):

@@ -86,11 +86,15 @@ class Readme(Installed):
         self.assertEqual(demo.wait(), 0)
 
     def test_the_python_example_learns(self):
-        for code in readme_blocks("python"):
-            self.assertGreater(float(self.call("python3", "-c", code).split()[-1]), 0.7)
-            (self.folder / "train.py").write_text(code, encoding="utf-8")
-            said = self.call(*command("starling run examples/scripts"), "--quiet")
-            self.assertEqual([float(one) > 0.7 for one in said.split()], [True] * 3, said)
+        code, _ = readme_blocks("python")
+        self.assertGreater(float(self.call("python3", "-c", code).split()[-1]), 0.7)
+        (self.folder / "train.py").write_text(code, encoding="utf-8")
+        said = self.call(*command("starling run examples/scripts"), "--quiet")
+        self.assertEqual([float(one) > 0.7 for one in said.split()], [True] * 3, said)
+
+    def test_the_search_finds_the_minimum(self):
+        _, code = readme_blocks("python")
+        self.assertRegex(self.call("python3", "-c", code), r"'width': (1\.99|2\.00)\d*, 'ribs': 3")
 
     def test_a_flower_app_runs(self):
         words = [word.replace("APP_DIR", "examples/flower")
