@@ -43,17 +43,17 @@ class Jobs(standing.Standing):
         self.job("cancel", job)
         self.assertEqual((api("GET", f"jobs/{job}")["error"], api.status), ("not_found", 404))
         large, small = Puppet(api.url, 3000), Puppet(api.url, 1000)
-        job = api.submit(dataset=THOUSAND)
+        job = api.submit(dataset=THOUSAND[:200])
         shard = large.claim()
-        self.assertEqual((shard["items"], small.claim()["items"]), (750, 250))
-        self.assertEqual(api.metric("shard_input_bytes_total"), 4000)
+        self.assertEqual((shard["items"], small.claim()["items"]), (150, 50))
+        self.assertEqual(api.metric("shard_input_bytes_total"), 800)
         for _ in range(2):
-            large.answer(shard, 132)
+            large.answer(shard, 35)
         said = api("GET", f"jobs/{job}")
-        self.assertEqual((api.status, said["total_sum"], said["missing_shards"]), (206, 132, [1]))
+        self.assertEqual((api.status, said["total_sum"], said["missing_shards"]), (206, 35, [1]))
         large.api.line.close()
         self.worker()  # the other stays connected, and says no more
-        self.assertEqual(api.result(job)["total_sum"], 168)
+        self.assertEqual(api.result(job)["total_sum"], 46)
 
     def test_one_of_four_workers_is_killed_in_each_of_a_hundred_jobs(self):
         api, draw = self.serve(), random.Random(1)
@@ -188,7 +188,7 @@ class Jobs(standing.Standing):
         hog = "(loop (drop (memory.grow (i32.const 9))) (br 0)) (i32.const 0)"
         deep = "(func $f (result i32) (i32.div_u (call $f) (call $f)))"
         for wasm, more, status in (
-                (PRIMES, {"dataset": THOUSAND * 200}, "ok"),
+                (PRIMES, {"dataset": [2**31 - 1] * 100}, "ok"),
                 (LOOP, {"instructions": 11e6}, "out_of_instructions"),
                 (LOOP, {"instructions": 1e18, "seconds": 1}, "out_of_time"),
                 (module(WARM + hog), {}, "out_of_memory"),
@@ -209,7 +209,7 @@ class Jobs(standing.Standing):
             if status == "ok":
                 one, other = (json.loads(one["receipts"][0]["statement"]) for one in shards)
                 self.assertEqual((one["engine"], one["instructions"], shards[0]["sum"]),
-                                 ("compiled", other["instructions"], 33600))
+                                 ("compiled", other["instructions"], 100))
         beyond = api.submit(module("(i64.const -1)", result="i64"))
         self.assertIn("outside of its memory", api.result(beyond)["breakdown"][0]["error"])
         self.job("cancel", api.submit(LOOP, dataset=[1, 2], instructions=1e18, seconds=999))

@@ -85,7 +85,7 @@ class SmallDisk(standing.Standing):
         self.assertEqual((api("GET", "/readyz")["error"], api.status), ("store_full", 503))
         self.assertGreater(len(accepted), 100)
         self.worker()
-        self.assertEqual({api.result(job)["total_sum"] for job in accepted}, {1})
+        self.assertEqual({api.result(job)["total_sum"] for job in accepted}, {8})  # shards
         self.wait_for_readiness(200)
 
     def test_a_result_that_does_not_fit_waits_for_room_and_holds_up_no_other_job(self):

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "actors/core/plan/host_services.hpp"
 #include "actors/core/reports/search_run.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 
