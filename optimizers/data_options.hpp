@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <variant>
@@ -10,6 +11,11 @@
 #include "messages/types/reader_version.hpp"
 
 // What is learned from, and who has which part of it. Defaults are those of the swarm file.
+
+namespace starling::optimizers {
+struct memory_column;
+struct typed_schema;
+}  // namespace starling::optimizers
 
 namespace starling::dataset {
 
@@ -107,6 +113,13 @@ struct csv {
   std::vector<std::size_t> shape{};  ///< Of the picture that a row's inputs make; empty: none.
   std::string where{};               ///< The condition that a row must meet; empty: none.
   reader_version reader{};
+  std::string group{};  ///< The column whose equal values are held out together; empty: found out.
+  double validation_fraction = 0;  ///< Of the rows, which judge the rounds instead of the test set.
+  bool detect_regression = false;  ///< A label with many different numbers is a quantity.
+  /// The table itself, instead of a file; `path` then only names it. It is no key.
+  std::shared_ptr<const std::vector<optimizers::memory_column>> in_memory{};
+  /// That of the model or checkpoint which the run continues; null: it is decided. It is no key.
+  std::shared_ptr<const optimizers::typed_schema> schema{};
 };
 /// Two .npy files: inputs (n × features) and labels (n).
 struct npy {

@@ -137,6 +137,7 @@ struct local_work {
   /// Above 0: each member also learns a model of its own, pulled to the joint one with this λ.
   float ditto = 0;
   class_weighting class_weights{};
+  bool batch_follows_rows = false;  ///< Instead of `batch`: larger batches for more examples.
 };
 struct sgd {
   float learning_rate = 0.1F;

@@ -81,6 +81,13 @@ training swarm::learn(environment_choice where, strategy::options how) const {
   return make(std::move(options), std::move(own));
 }
 
+training swarm::fit(dataset::csv table) const {
+  auto options = options_;
+  options.own.erase("data");
+  options.data = std::move(table);
+  return make(std::move(options), own_);
+}
+
 training swarm::train() const {
   return make(options_, own_);
 }

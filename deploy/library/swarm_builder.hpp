@@ -57,6 +57,9 @@ class swarm {
                                optimizers::evaluator evaluate = {}) const;
 
   [[nodiscard]] training train(external_trainers trainers) const;
+  /// Learns the label of a table, which may be a file or come from `to_table`. With edition 2,
+  /// Starling chooses the model, the optimizer and the length of the run.
+  [[nodiscard]] training fit(dataset::csv table) const;
 
   /// Looks for the least value of an objective, by the library's name for it or of one's own:
   /// `objective::function{"rastrigin", 10}` or `std::make_shared<my_objective>()`,

@@ -259,6 +259,10 @@ struct plan {
   bool saves_on_stop = false;
   /// Null unless the root holds the only population, and the nodes evaluate its points.
   std::shared_ptr<class search_run> search{};
+  /// Where `evaluate` takes validation examples: gives the final figures. Else it is empty.
+  optimizers::evaluator evaluate_on_test{};
+  std::uint64_t test_examples = 0;  ///< Behind `evaluate_on_test`.
+  std::string schema_hash{};        ///< Of a table's typed schema, for the signed record.
 
   /// Whether nodes take substitutes and fetch states, and aggregators move.
   [[nodiscard]] bool heals() const {

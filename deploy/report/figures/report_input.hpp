@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -8,6 +9,10 @@
 #include "actors/core/reports/run_result.hpp"
 #include "deploy/report/figures/objective_json.hpp"
 #include "optimizers/core/models/model.hpp"
+
+namespace starling::optimizers {
+struct table_summary;
+}  // namespace starling::optimizers
 
 namespace starling::deploy {
 
@@ -28,6 +33,7 @@ struct report_input {
   std::map<std::string, std::string> beside_model{};
   /// Draws the page of release 9fc7fca9, so that one which it has redrawn still verifies.
   bool has_earlier_layout = false;
+  std::shared_ptr<const optimizers::table_summary> table{};  ///< Null unless one was learned.
 };
 
 }  // namespace starling::deploy

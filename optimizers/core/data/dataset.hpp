@@ -16,6 +16,8 @@
 namespace starling::optimizers {
 
 class bpe_tokenizer;
+struct table_summary;
+struct typed_schema;
 
 /// Examples in memory, immutable once loaded and shared by all nodes of a process.
 struct dataset {
@@ -92,6 +94,10 @@ struct data_split {
   /// By column without a factor: the unit in its cells, as in "110 lb".
   std::map<std::string, std::string> cell_units{};
   attributions causes{};  ///< Of `remarks`.
+  /// Judges the rounds, so that `test` decides nothing; null: `test` judges them.
+  std::shared_ptr<const dataset> validation{};
+  std::shared_ptr<const typed_schema> schema{};  ///< Of a table of reader 3; else null.
+  std::shared_ptr<const table_summary> table{};  ///< Null unless the examples are rows of a table.
 };
 
 /// A square in the last rows and columns of an image, by which a backdoor knows it.

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -40,6 +41,8 @@ struct table_schema {
   /// Only between sites. Without it (an older host, an older checkpoint) no spelling is unified.
   std::optional<site_summary> summary{};
   std::map<std::string, std::string> cell_units{};  ///< As of `data_split`.
+  /// Of reader 3. It decides how a table is read, and `inputs` are only names.
+  std::shared_ptr<const typed_schema> typed{};
 };
 
 /// A table read with another's schema.
@@ -50,6 +53,8 @@ struct fitted_table {
   std::vector<std::string> remarks{};
   std::vector<std::size_t> empty_rows{};  ///< Examples in which every input column is missing.
   std::map<std::string, std::string> cell_units{};  ///< As of `data_split`.
+  /// With a typed schema, ascending: the labelled rows that its rule puts into the test set.
+  std::vector<std::size_t> test_rows{};
 };
 
 /// Reads the bytes of a table, unpacked, as `schema` says: an example for each row, in order, also

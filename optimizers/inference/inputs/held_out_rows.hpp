@@ -43,6 +43,9 @@ messages::result<std::vector<held_out_split>, std::string> held_out_splits_from_
 struct held_out_rows {
   std::string site;
   std::vector<std::size_t> rows;  ///< Ascending: those that the run's figures were measured on.
+  /// The table is not exactly that of the run. These are its rows that the model's rule holds out;
+  /// the model may have been trained on others.
+  bool is_by_rule = false;
 };
 
 /// Nothing unless the labelled `examples` are exactly those of one of the splits.
