@@ -92,6 +92,8 @@ struct host_flags {
   std::vector<std::byte> notices{};
   std::vector<std::string> finished_runs{};  ///< The run sets it, as `host_settings` has it.
   bool connects_to_all = false;              ///< Despite `hosts.sparse`.
+  /// The run sets it to `plug_ins::fingerprints`.
+  std::map<std::string, std::string> fingerprints{};
 };
 
 /// What is asked of a run beside its figures.

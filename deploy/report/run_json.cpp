@@ -234,7 +234,7 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
       "stopped_by",
       "one of rounds_done, loss_reached, interrupted, quorum_lost, node_failed, hosts_gone, "
       "no_improvement, banned, privacy_budget, program_stopped, nothing_trained, no_agreement, "
-      "evaluations_done, evaluations_failed, nothing_found");
+      "evaluations_done, evaluations_failed, nothing_found, diverged");
 }
 
 void read_adversaries(object_reader& in, std::vector<node_id>& out) {

@@ -131,6 +131,12 @@ struct plug_ins {
   /// The stages, files and hosts of a split model; null: the library's own, in one process.
   std::shared_ptr<const struct split_inputs> split{};
   bool has_links = false;  ///< The settings of the run have links of the program's own.
+  /// `strategies` are handed the model with each request, so the run may replace `initial` with a
+  /// saved model or that of the first host.
+  bool accepts_other_start = false;
+  /// Hashes of what gives the clients' parameters their meaning, by names such as "the frozen
+  /// weights". Other hosts and a checkpoint must have the same under each name that they have.
+  std::map<std::string, std::string> fingerprints{};
 };
 
 }  // namespace starling::actors

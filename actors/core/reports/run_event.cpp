@@ -169,6 +169,8 @@ run_cause cause_of(stop_reason reason) {
       return run_cause::nothing_trained;
     case stop_reason::no_agreement:
       return run_cause::no_agreement;
+    case stop_reason::diverged:
+      return run_cause::diverged;
   }
   return run_cause::unspecified;
 }

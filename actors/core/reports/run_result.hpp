@@ -115,14 +115,15 @@ enum class stop_reason : unsigned char {
   evaluations_done,  ///< A search has spent its budget.
   evaluations_failed,  ///< Too many calls of the objective in a row have failed.
   nothing_found,       ///< No point of a search has met the constraints with a finite value.
+  diverged,            ///< The model or its loss has grown without bound.
 };
-inline constexpr stop_reason last_stop_reason = stop_reason::nothing_found;
+inline constexpr stop_reason last_stop_reason = stop_reason::diverged;
 constexpr std::string_view to_string(stop_reason r) {
-  constexpr std::array<std::string_view, 15> names = {
+  constexpr std::array<std::string_view, 16> names = {
       "rounds_done",      "loss_reached",       "interrupted",     "quorum_lost",
       "node_failed",      "hosts_gone",         "no_improvement",  "banned",
       "privacy_budget",   "program_stopped",    "nothing_trained", "no_agreement",
-      "evaluations_done", "evaluations_failed", "nothing_found"};
+      "evaluations_done", "evaluations_failed", "nothing_found",   "diverged"};
   return names[static_cast<std::size_t>(r)];
 }
 

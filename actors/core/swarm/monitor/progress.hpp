@@ -240,6 +240,7 @@ class progress {
   bool begun_ = false;
   std::uint64_t saved_round_ = 0;    ///< Of the last checkpoint.
   std::uint64_t repeats_until_ = 0;  ///< As last warned of.
+  std::string saved_nonce_;          ///< In the last checkpoint; hosts may agree on another later.
   bool owes_last_checkpoint_ = false;
   bool has_fetched_ = false;  ///< The root has taken a trained model from the nodes.
   /// The last round in which the hosts were too few, or a host left a secure sum.

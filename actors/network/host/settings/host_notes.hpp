@@ -37,7 +37,8 @@ struct host_line {
   bool rejected = false;        ///< There is none because one of the two hosts rejects the other.
   bool new_guest = false;       ///< It is with a guest who was not the last on this seat.
   bool other_settings = false;  ///< It is rejected because its binding settings differ.
-  std::string list{};  ///< Then: the label of the list of hosts that it runs, if it names one.
+  std::string list{};       ///< Then: the label of the list of hosts that it runs, if it names one.
+  bool other_data = false;  ///< It stays connected, and its copy of the data has proved to differ.
 };
 /// To a courier: look whether your host has been banned, or its ban lifted.
 struct check_ban {};

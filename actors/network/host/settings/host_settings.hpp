@@ -69,6 +69,14 @@ using evidence_callback =
 using outgoing_callback =
     std::function<void(std::string_view host, std::span<const std::byte> message)>;
 
+/// What a host knows of data that the swarm file does not declare as each host's own.
+enum class data_sharing : unsigned char {
+  unchecked,  ///< There is nothing to compare.
+  comparing,  ///< Before the run: a host with other data is admitted, and reported to the muster.
+  one_copy,   ///< A host with other data is rejected.
+  differs,    ///< Each host has its own. One that runs without the agreed description is rejected.
+};
+
 /// How one process reaches the others of its swarm and is reached.
 struct host_settings {
   std::shared_ptr<const own_identity> self;
@@ -106,6 +114,11 @@ struct host_settings {
   std::function<std::shared_ptr<const host_lists>()> read_lists{};
   /// Called before the run is interrupted for them, with the hosts that are gone or new.
   std::function<void(const host_lists&, std::vector<std::string>)> on_new_list{};
+  data_sharing sharing = data_sharing::unchecked;
+  /// A hash of this host's copy of the data, which is never sent; empty: it is not compared.
+  std::string data_digest{};
+  /// A hash of the script's files. Another host's may differ, with a warning; empty: there is none.
+  std::string script_digest{};
 
   [[nodiscard]] bool tls() const { return !certificate.empty(); }
 };
