@@ -21,6 +21,7 @@ class column_mapper {
     if (keeps_cells_ || from_.what == kind::date) to_.what = from_.what;
     to_.remark = from_.remark;
     to_.assumes_zone = from_.assumes_zone;
+    to_.is_guessed = from_.is_guessed;
   }
 
   typed_column run() && {

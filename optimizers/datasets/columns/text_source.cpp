@@ -88,6 +88,7 @@ class text_source final : public typed_source {
         std::min(static_cast<std::size_t>(std::ranges::count(text_, '\n')) + 1, share);
     for (auto& column : columns) {
       column.decimal = decimal;
+      column.is_guessed = true;
       column.reserve_texts(lines, share);
     }
     source_rows rows;

@@ -28,6 +28,9 @@ class typed_column {
   char decimal = '.';    ///< Of the numbers among its texts.
   std::string remark{};  ///< What its source has assumed.
   bool assumes_zone = false;
+  /// It comes from a text format, so its texts may be numbers or words for a missing value.
+  /// Otherwise a text is a text, and only an empty one is missing.
+  bool is_guessed = false;
   /// Before a mapping has changed its unit. Codes for missing values are those of these cells.
   std::shared_ptr<const typed_column> unconverted{};
 
