@@ -120,6 +120,7 @@ struct csv {
   std::shared_ptr<const std::vector<optimizers::memory_column>> in_memory{};
   /// That of the model or checkpoint which the run continues; null: it is decided. It is no key.
   std::shared_ptr<const optimizers::typed_schema> schema{};
+  std::size_t liars = 0;  ///< The sites whose false profiles the schema withstands. It is no key.
 };
 /// Two .npy files: inputs (n × features) and labels (n).
 struct npy {
