@@ -11,6 +11,7 @@
 #include "optimizers/datasets/sources/parquet_footer.hpp"
 #include "optimizers/datasets/sources/table_file_driver.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
+#include "optimizers/datasets/sources/written_values.hpp"
 
 namespace starling::optimizers {
 
@@ -25,11 +26,14 @@ enum duckdb_type : int {
   duckdb_boolean = 1,
   duckdb_bigint = 5,
   duckdb_uinteger = 8,
+  duckdb_ubigint = 9,
   duckdb_float = 10,
   duckdb_double = 11,
   duckdb_timestamp = 12,
   duckdb_date = 13,
   duckdb_interval = 15,
+  duckdb_varchar = 17,
+  duckdb_decimal = 19,
   duckdb_timestamp_s = 20,
   duckdb_timestamp_ns = 22,
   duckdb_timestamp_tz = 31
@@ -119,7 +123,7 @@ class duckdb_session {
         to.add_integer(static_cast<const std::int64_t*>(cells)[row]);
       } else {
         auto* const text = static_cast<duckdb_string*>(cells) + row;
-        to.add_text({letters(text), length(*text)});
+        add_written({letters(text), length(*text)}, to);
       }
     }
   }
@@ -138,7 +142,9 @@ class duckdb_session {
 };
 
 /// Seconds since 1970 on the clocks of the column's zone, whatever that of the machine is.
-std::string local_seconds(const std::string& column, const std::string& zone, typed_column& into) {
+std::string local_seconds(const std::string& column, const parquet_column& stored,
+                          typed_column& into) {
+  const auto& zone = stored.zone;
   if (zone.empty()) {
     into.assumes_zone = true;
     into.remark = "its time stamps have no zone, so their dates are those of UTC";
@@ -151,7 +157,8 @@ std::string local_seconds(const std::string& column, const std::string& zone, ty
     return seconds + zone[0] + "(60 * " + zone.substr(1, 2) + '+' + zone.substr(4) + ") * 60";
   if (!std::ranges::all_of(zone, [](char c) { return c > '\'' && c != '\\'; }))
     throw std::runtime_error("a column has an unknown time zone");
-  return "epoch_us(timezone('" + zone + "', " + column + ")) / 1e6";
+  const auto instant = stored.is_utc_int96 ? "timezone('UTC', " + column + ')' : column;
+  return "epoch_us(timezone('" + zone + "', " + instant + ")) / 1e6";
 }
 
 /// Sets the column's kind, and returns the expression that gives its cells.
@@ -166,14 +173,23 @@ std::string selection_of(std::size_t position, int type, const parquet_column& s
   if (stored.units_per_day > 0 && type == duckdb_bigint)
     return in_days(kind::duration, column, stored.units_per_day);
   if (type == duckdb_interval) return in_days(kind::duration, "epoch(" + column + ')');
-  if (type == duckdb_timestamp_tz)
-    return in_days(kind::date, local_seconds(column, stored.zone, into));
+  if (type == duckdb_timestamp_tz || stored.is_utc_int96)
+    return in_days(kind::date, local_seconds(column, stored, into));
   if (type == duckdb_date || type == duckdb_timestamp ||
       (type >= duckdb_timestamp_s && type <= duckdb_timestamp_ns))
     return in_days(kind::date, "epoch(" + column + ')');
   if (type == duckdb_boolean) into.what = kind::truth;
   if (type >= duckdb_boolean && type <= duckdb_uinteger) return column + "::BIGINT";
-  return type == duckdb_float || type == duckdb_double ? column : column + "::VARCHAR";
+  if (type == duckdb_float || type == duckdb_double) return column;
+  if (type != duckdb_ubigint && type != duckdb_decimal) into.what = kind::text;
+  return column + "::VARCHAR";
+}
+
+/// Reader 1 has DuckDB write every cell as a text.
+std::string v1_selection_of(std::size_t position, int type, typed_column& into) {
+  into.what = typed_column::kind::text;
+  into.is_guessed = type != duckdb_varchar;
+  return '#' + std::to_string(position + 1) + "::VARCHAR";
 }
 
 class parquet_source final : public typed_source {
@@ -225,7 +241,7 @@ class parquet_source final : public typed_source {
       const auto at = positions_[positions[i]];
       query.append(i == 0 ? "SELECT " : ", ") +=
           reader_ == reader_version::v1
-              ? '#' + std::to_string(at + 1) + "::VARCHAR"
+              ? v1_selection_of(at, session.type(at), columns[i])
               : selection_of(at, session.type(at), footer_.columns[at], columns[i]);
     }
     session.start(query + from_clause());

@@ -19,11 +19,11 @@ namespace starling::optimizers {
 namespace {
 
 // Paths of fields, by their ids in parquet.thrift.
-constexpr std::string_view element_name = "\2\4", element_children = "\2\5", group_rows = "\4\3",
-                           note_key = "\5\1", note_text = "\5\2", chunk_codec = "\4\1\3\4",
-                           chunk_size = "\4\1\3\7", chunk_data = "\4\1\3\11",
-                           chunk_dictionary = "\4\1\3\13";
-constexpr std::int64_t old_lz4_codec = 5;
+constexpr std::string_view element_type = "\2\1", element_name = "\2\4", element_children = "\2\5",
+                           group_rows = "\4\3", note_key = "\5\1", note_text = "\5\2",
+                           chunk_codec = "\4\1\3\4", chunk_size = "\4\1\3\7",
+                           chunk_data = "\4\1\3\11", chunk_dictionary = "\4\1\3\13";
+constexpr std::int64_t old_lz4_codec = 5, int96_type = 3;
 
 void require_sound(bool holds) {
   if (!holds) throw std::runtime_error("its metadata are damaged");
@@ -148,11 +148,15 @@ parquet_footer read_parquet_footer(std::string_view bytes) {
   std::map<std::string_view, std::string_view> notes;
   std::string_view key;
   std::size_t elements = 0;
+  bool is_int96 = false;     // the element whose name comes next
   std::uint64_t nested = 0;  // the elements that still belong to the last column
   walk_thrift(bytes, [&](const thrift_field& field) {
     const auto number = static_cast<std::uint32_t>(field.number);
+    if (field.path == element_type) is_int96 = field.number == int96_type;
     if (field.path == element_name && ++elements > 1) {
-      if (nested == 0) footer.columns.push_back({std::string(field.text)});
+      if (nested == 0)
+        footer.columns.push_back({.name = std::string(field.text), .is_utc_int96 = is_int96});
+      is_int96 = false;
       nested -= nested > 0 ? 1 : 0;
       require_sound(footer.columns.size() <= table_columns_max);
     }
@@ -167,6 +171,9 @@ parquet_footer read_parquet_footer(std::string_view bytes) {
     add_arrow_types(notes.at("ARROW:schema"), footer.columns);
   } else if (notes.contains("pandas")) {
     add_pandas_zones(notes.at("pandas"), footer.columns);
+  }
+  for (auto& column : footer.columns) {
+    if (!notes.empty() && column.zone.empty()) column.is_utc_int96 = false;
   }
   return footer;
 }

@@ -13,6 +13,9 @@ struct parquet_column {
   std::string name;          ///< DuckDB renames one that differs from another only in case.
   std::string zone{};        ///< Of time stamps, as Arrow or pandas have stored it.
   double units_per_day = 0;  ///< Above 0 for durations.
+  /// It has INT96 time stamps in UTC, which DuckDB takes for local times. Spark and Hive write them
+  /// so. Arrow and pandas write local times unless they store a zone.
+  bool is_utc_int96 = false;
 };
 
 struct parquet_footer {

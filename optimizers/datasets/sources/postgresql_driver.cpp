@@ -9,6 +9,7 @@
 
 #include "optimizers/core/machine/shared_library_driver.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
+#include "optimizers/datasets/sources/written_values.hpp"
 
 namespace starling::optimizers {
 
@@ -17,11 +18,16 @@ namespace {
 /// As in pg_type.
 enum postgresql_type : unsigned {
   pg_boolean = 16,
-  pg_text = 25,
+  pg_int8 = 20,
+  pg_int2 = 21,
+  pg_int4 = 23,
   pg_float4 = 700,
   pg_float8 = 701,
+  pg_date = 1082,
+  pg_timestamp = 1114,
   pg_timestamptz = 1184,
-  pg_interval = 1186
+  pg_interval = 1186,
+  pg_numeric = 1700
 };
 
 const shared_library& libpq() {
@@ -86,24 +92,38 @@ std::optional<double> interval_days(std::string_view text) {
   return days;
 }
 
-/// The server writes numbers and dates in one exact form, which every reader of a column knows.
-void add_postgresql_cell(std::string_view text, unsigned type, typed_column& to) {
-  double number = NAN;
-  if (text.empty()) return to.add(number);
+void add_postgresql_cell(std::string_view text, unsigned type, reader_version reader,
+                         typed_column& to) {
+  if (text.empty()) return to.add(NAN);
   if (type == pg_boolean) return to.add(text == "t" ? 1 : 0);
-  if (type == pg_float4 || type == pg_float8) {
-    std::from_chars(text.data(), text.data() + text.size(), number);
-    return to.add(number);
-  }
-  const auto days = type == pg_interval ? interval_days(text) : std::nullopt;
+  if (reader == reader_version::v1) return to.add_text(text);
+  if (type == pg_float4 || type == pg_float8) return to.add(written_number(text).value_or(NAN));
+  if (type != pg_interval) return add_written(text, to);
+  const auto days = interval_days(text);
   days ? to.add(*days) : to.add_text(text);
 }
 
-typed_column postgresql_column(unsigned type, void* server) {
+bool is_postgresql_number(unsigned type) {
+  return type == pg_int2 || type == pg_int4 || type == pg_int8 || type == pg_float4 ||
+         type == pg_float8 || type == pg_numeric;
+}
+
+/// Up to reader 2, a time stamp is the server's text, by which a stored model may know it.
+typed_column::kind kind_of_postgresql(unsigned type, reader_version reader) {
+  using kind = typed_column::kind;
+  if (type == pg_boolean) return kind::truth;
+  if (reader == reader_version::v1) return kind::text;
+  if (type == pg_interval) return kind::duration;
+  if (is_postgresql_number(type)) return kind::number;
+  const bool is_stamp = type == pg_timestamp || type == pg_timestamptz;
+  return type == pg_date || (is_stamp && reader > reader_version::v2) ? kind::date : kind::text;
+}
+
+typed_column postgresql_column(unsigned type, reader_version reader, void* server) {
   typed_column column;
-  if (type == pg_boolean) column.what = typed_column::kind::truth;
-  if (type == pg_interval) column.what = typed_column::kind::duration;
-  if (type != pg_timestamptz) return column;
+  column.what = kind_of_postgresql(type, reader);
+  column.is_guessed = reader == reader_version::v1 && is_postgresql_number(type);
+  if (type != pg_timestamptz || reader == reader_version::v1) return column;
   const auto* zone = libpq().ask<const char*>("PQparameterStatus", server, "TimeZone");
   column.assumes_zone = true;
   column.remark = std::string("its dates are those of the database's time zone, ") +
@@ -158,11 +178,7 @@ void postgresql_source::run_query() {
                       nullptr, 0) == 1);
   require(pq.ask<int>("PQsetSingleRowMode", server) == 1);
   auto* const cell_of = pq.function<const char*(void*, int, int)>("PQgetvalue");
-  auto* const stored_type = pq.function<unsigned(void*, int)>("PQftype");
-  const auto type_of = [&](void* row, int column) {
-    const unsigned type = stored_type(row, column);
-    return is_typed || type == pg_boolean ? type : unsigned{pg_text};
-  };
+  auto* const type_of = pq.function<unsigned(void*, int)>("PQftype");
   std::vector<typed_column> columns;
   for (std::size_t rows = 0;; ++rows) {
     void* const row = pq.ask<void*>("PQgetResult", server);
@@ -171,7 +187,7 @@ void postgresql_source::run_query() {
     require(status == has_row || status == rows_done);
     for (int i = 0; rows == 0 && i < pq.ask<int>("PQnfields", row); ++i) {
       names.emplace_back(pq.ask<const char*>("PQfname", row, i));
-      columns.push_back(postgresql_column(type_of(row, i), server));
+      columns.push_back(postgresql_column(type_of(row, i), reader_, server));
     }
     if (status == rows_done) {
       all = finished_columns(std::move(columns), rows);
@@ -180,7 +196,7 @@ void postgresql_source::run_query() {
     if (rows * (columns.size() + 1) > elements_max)
       throw std::runtime_error("it gives too many rows");
     for (int i = 0; i < std::ssize(columns); ++i)
-      add_postgresql_cell(cell_of(row, 0, i), type_of(row, i), columns.begin()[i]);
+      add_postgresql_cell(cell_of(row, 0, i), type_of(row, i), reader_, columns.begin()[i]);
   }
 }
 
