@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/member_paths.hpp"
 #include "optimizers/core/data/scaling.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/core/kernels/row_products.hpp"
@@ -38,10 +39,14 @@ constexpr std::string_view zip_mark = "PK\x03\x04";
 
 enum class file_kind : unsigned char { table, npy, npz, idx, pictures };
 
-/// What a file is by its first bytes, gzipped or not; a folder is one of pictures.
+/// What a file is by its first bytes, gzipped or not; a folder has pictures or a table.
 file_kind kind_of(const std::string& name) {
   std::error_code error;
-  if (fs::is_directory(name, error)) return file_kind::pictures;
+  if (fs::is_directory(name, error)) {
+    const bool is_table =
+        pictures_at(name).empty() && (is_one_table(name) || !parquet_files_in(name).empty());
+    return is_table ? file_kind::table : file_kind::pictures;
+  }
   if (!fs::is_regular_file(name, error)) return file_kind::table;
   auto file = input_file::open(name);
   std::array<unsigned char, 8> begin{};

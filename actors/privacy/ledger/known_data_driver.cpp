@@ -7,6 +7,7 @@
 #include <sodium/crypto_shorthash.h>
 
 #include "actors/system/pending_file_driver.hpp"
+#include "optimizers/core/data/parquet_parts.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 
 namespace starling::actors {
@@ -46,12 +47,16 @@ std::string lines_of_data(const std::filesystem::path& data) {
     return bytes ? *std::move(bytes) : std::string();
   };
   if (!is_directory(data)) return part(data, 0, 256 << 20);
-  std::string lines;
+  const auto parts = optimizers::find_parquet_parts(data).files;  // also those behind links
+  std::set<std::filesystem::path> files(parts.begin(), parts.end());
   for (const auto& entry : std::filesystem::recursive_directory_iterator(data)) {
-    if (!entry.is_regular_file()) continue;
-    auto piece = part(entry, entry.file_size() / 2, 64);
+    if (entry.is_regular_file()) files.insert(entry);
+  }
+  std::string lines;
+  for (const auto& file : files) {
+    auto piece = part(file, file_size(file) / 2, 64);
     std::erase_if(piece, [](char c) { return c == '\n' || c == '\r'; });
-    lines += entry.path().filename().string() + std::to_string(entry.file_size()) + piece + '\n';
+    lines += file.filename().string() + std::to_string(file_size(file)) + piece + '\n';
   }
   return lines;
 }

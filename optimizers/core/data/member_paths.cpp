@@ -2,25 +2,28 @@
 
 #include <algorithm>
 
+#include "optimizers/core/data/parquet_parts.hpp"
+
 namespace starling::optimizers {
 
 namespace fs = std::filesystem;
 
-std::vector<fs::path> parquet_files_in(const fs::path& folder) {
-  std::vector<fs::path> files;
+namespace {
+
+/// Also if it cannot be read, so that its rows are not left out without an error.
+bool is_parquet_partition(const fs::directory_entry& entry) {
   std::error_code error;
-  for (fs::recursive_directory_iterator at(folder, error), end; !error && at != end;
-       at.increment(error)) {
-    const auto name = at->path().filename().string();
-    if (name.starts_with('.') || name.starts_with('_')) {
-      at.disable_recursion_pending();
-    } else if (name.ends_with(".parquet") && is_regular_file(at->path())) {
-      files.push_back(at->path());
-    }
-  }
-  if (error && !files.empty()) throw fs::filesystem_error("it cannot be read", folder, error);
-  std::ranges::sort(files);
-  return files;
+  if (entry.path().filename().string().find('=') == std::string::npos ||
+      entry.is_regular_file(error))
+    return false;
+  const auto parts = find_parquet_parts(entry.path());
+  return !parts.files.empty() || !parts.fault.empty();
+}
+
+}  // namespace
+
+std::vector<fs::path> parquet_files_in(const fs::path& folder) {
+  return find_parquet_parts(folder).files;
 }
 
 bool is_mapping_file(const fs::path& file) {
@@ -33,10 +36,7 @@ bool is_one_table(const fs::path& folder) {
   if (!fs::is_directory(folder, error)) return false;
   const auto name = (folder.has_filename() ? folder : folder.parent_path()).extension();
   return name == ".parquet" || exists(folder / "_SUCCESS", error) ||
-         std::ranges::any_of(fs::directory_iterator(folder, error), [](const auto& entry) {
-           return entry.path().filename().string().find('=') != std::string::npos &&
-                  !parquet_files_in(entry.path()).empty();
-         });
+         std::ranges::any_of(fs::directory_iterator(folder, error), is_parquet_partition);
 }
 
 std::vector<member_table> member_tables(const fs::path& path, std::size_t members) {
@@ -52,9 +52,9 @@ std::vector<member_table> member_tables(const fs::path& path, std::size_t member
       const auto name = entry.path().filename().string();
       const bool is_beside_table =
           name.starts_with('.') || name.ends_with(".sas7bcat") || is_mapping_file(entry.path());
-      // A folder that was written in parts is a site, even if they cannot be read.
-      const bool is_table = entry.is_regular_file(error) || is_one_table(entry.path()) ||
-                            !parquet_files_in(entry.path()).empty();
+      // A broken link is a site, as is a folder that was written in parts that cannot be read.
+      const bool is_table = entry.is_regular_file(error) || !entry.exists(error) ||
+                            is_one_table(entry.path()) || !parquet_files_in(entry.path()).empty();
       if (!is_beside_table && is_table) add(entry.path());
     }
     std::ranges::sort(all, {}, &member_table::path);

@@ -4,11 +4,13 @@
 #include <charconv>
 #include <cmath>
 #include <map>
+#include <set>
 #include <stdexcept>
 
-#include "optimizers/core/data/member_paths.hpp"
+#include "optimizers/core/data/parquet_parts.hpp"
 #include "optimizers/datasets/sources/table_file_driver.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
+#include "optimizers/datasets/sources/written_values.hpp"
 
 namespace starling::optimizers {
 
@@ -39,30 +41,74 @@ std::map<std::string, std::string> partition_of(const std::filesystem::path& rel
   return values;
 }
 
+/// Numbers or dates if all values are, as in Spark and Arrow, unless two would then be the same.
+typed_column::kind kind_of_partition(const std::set<std::string>& values) {
+  std::set<double> numbers, days;
+  for (const auto& value : values) {
+    if (const auto x = written_number(value); x && std::isfinite(*x)) numbers.insert(*x);
+    if (const auto x = written_days(value); x && value.find(' ') == value.npos) days.insert(*x);
+  }
+  if (numbers.size() == values.size()) return typed_column::kind::number;
+  return days.size() == values.size() ? typed_column::kind::date : typed_column::kind::text;
+}
+
+bool has_values(const typed_column& column) {
+  std::string buffer;
+  for (std::size_t row = 0; row < column.size(); ++row) {
+    if (!column.stored(row, buffer).empty()) return true;
+  }
+  return false;
+}
+
+/// A part without values says nothing of the column's kind.
 void append_cells(const typed_column& from, typed_column& to) {
   using kind = typed_column::kind;
-  if (to.size() == 0) to.what = from.what;
+  if (from.what != kind::text && to.what != kind::text && has_values(from) && !has_values(to))
+    to.what = from.what;
   if (from.assumes_zone) to.remark = from.remark;
   to.assumes_zone = to.assumes_zone || from.assumes_zone;
+  to.is_guessed = to.is_guessed || from.is_guessed;
   std::string buffer;
   for (std::size_t row = 0; row < from.size(); ++row) {
-    const auto as_text =
-        from.what == kind::text || (from.what != to.what && !std::isnan(from.numbers()[row]));
-    as_text ? to.add_text(from.stored(row, buffer)) : to.add(from.numbers()[row]);
+    if (from.what != kind::text && from.what == to.what) {
+      to.add(from.numbers()[row]);
+    } else if (const auto cell = from.stored(row, buffer); cell.empty()) {
+      to.add(NAN);
+    } else {
+      to.add_text(cell);
+    }
   }
+}
+
+std::shared_ptr<typed_source> open_part(const std::filesystem::path& file) try {
+  return open_parquet(table_file::open(file));
+} catch (const std::runtime_error& error) {
+  throw std::runtime_error(file.string() + ": " + error.what());
 }
 
 class parquet_folder final : public typed_source {
  public:
-  explicit parquet_folder(std::filesystem::path folder)
-      : folder_(std::move(folder)), files_(parquet_files_in(folder_)) {
+  explicit parquet_folder(std::filesystem::path folder) : folder_(std::move(folder)) {
     for (const auto* log : {"_delta_log", ".hoodie", "metadata"}) {
       if (exists(folder_ / log))
         throw std::runtime_error(std::string("its ") + log +
                                  " says which files are current; export it as plain Parquet");
     }
-    if (files_.empty()) throw std::runtime_error("it has no file whose name ends in .parquet");
-    names = names_ = names_of(files_[0], *open_parquet(table_file::open(files_[0])));
+    auto parts = find_parquet_parts(folder_);
+    if (!parts.fault.empty()) throw std::runtime_error(parts.fault);
+    if (parts.files.empty()) throw std::runtime_error("it has no Parquet file");
+    files_ = std::move(parts.files);
+    remark_on(parts.other_files, "not Parquet, or a backup or unfinished by its name");
+    remark_on(parts.repeating_links, "a link that would repeat rows");
+    names = names_ = names_of(files_[0], *open_part(files_[0]));
+    std::map<std::string, std::set<std::string>> partitions;
+    for (const auto& file : files_) {
+      for (auto& [name, value] : partition_of(file.lexically_relative(folder_))) {
+        if (!value.empty()) partitions[name].insert(std::move(value));
+      }
+    }
+    for (const auto& [name, values] : partitions)
+      partition_kinds_[name] = kind_of_partition(values);
   }
 
   [[nodiscard]] shared_source with_reader(reader_version reader) const override {
@@ -76,7 +122,7 @@ class parquet_folder final : public typed_source {
     std::vector<typed_column> columns(positions.size());
     std::size_t rows = 0;
     for (const auto& file : files_) {
-      const auto part = open_parquet(table_file::open(file));
+      const auto part = open_part(file);
       if (names_of(file, *part) != names_)
         throw std::runtime_error(file.string() + " has other columns than " + files_[0].string());
       auto stored = positions;
@@ -86,14 +132,34 @@ class parquet_folder final : public typed_source {
         throw std::runtime_error("it has too many rows");
       auto partition = partition_of(file.lexically_relative(folder_));
       for (std::size_t i = 0, next = 0; i < positions.size(); ++i) {
-        if (positions[i] < part->names.size()) append_cells(*read.columns[next++], columns[i]);
-        while (columns[i].size() < rows) columns[i].add_text(partition[names_[positions[i]]]);
+        if (positions[i] < part->names.size()) {
+          append_cells(*read.columns[next++], columns[i]);
+        } else {
+          const auto& name = names_[positions[i]];
+          append_cells(partition_cells(name, partition[name], read.rows.count), columns[i]);
+        }
       }
     }
     return finished_columns(std::move(columns), rows);
   }
 
  private:
+  void remark_on(const std::vector<std::filesystem::path>& left_out, const std::string& why) {
+    if (left_out.empty()) return;
+    const auto others = left_out.size() - 1;
+    remarks.push_back("left out: " + left_out[0].lexically_relative(folder_).string() +
+                      (others == 0 ? "" : " and " + std::to_string(others) + " more") + " (" + why +
+                      ')');
+  }
+
+  [[nodiscard]] typed_column partition_cells(const std::string& name, const std::string& value,
+                                             std::size_t rows) const {
+    typed_column cells;
+    if (!value.empty()) cells.what = partition_kinds_.at(name);
+    while (cells.size() < rows) add_written(value, cells);
+    return cells;
+  }
+
   [[nodiscard]] std::vector<std::string> names_of(const std::filesystem::path& file,
                                                   const typed_source& part) const {
     auto all = part.names;
@@ -107,6 +173,7 @@ class parquet_folder final : public typed_source {
   reader_version reader_ = latest_reader;
   std::vector<std::filesystem::path> files_;
   std::vector<std::string> names_;  ///< As the files spell them.
+  std::map<std::string, typed_column::kind> partition_kinds_;
 };
 
 }  // namespace

@@ -52,6 +52,17 @@ def test_files_from_pandas(command, table, duckdb):
     check(command, "/dev/stdin", pathlib.Path("rows.parquet").read_bytes())
 
 
+def test_a_model_reads_a_plain_parquet_folder_as_one_table(command, table, duckdb):
+    os.mkdir("parts")
+    table[:40].to_parquet("parts/a.parquet")
+    table[40:].to_parquet("parts/b")
+    check(command, "rows.csv")
+    for words in ("predict", "net", "--id", "id"), ("predict", "fit"), ("predict", "net"):
+        assert command(*words, "parts") == command(*words, "rows.csv")
+    assert (command("evaluate", "net", "parts").replace("parts", "rows.csv")
+            == command("evaluate", "net", "rows.csv"))
+
+
 def test_without_duckdb_the_error_has_the_command_and_python_uses_pyarrow(command, table,
                                                                           monkeypatch):
     table.to_parquet("rows.parquet")

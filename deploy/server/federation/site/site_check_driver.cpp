@@ -80,7 +80,8 @@ void check_hub(const member& self, check_list& list) {
 
 std::string check_data(const site_dataset& data) {
   require(::access(data.path.c_str(), R_OK) == 0, data.path.string() + " cannot be read");
-  if (data.kind != "csv" || (fs::is_directory(data.path) && !optimizers::is_one_table(data.path)))
+  if (data.kind != "csv" || (fs::is_directory(data.path) && !optimizers::is_one_table(data.path) &&
+                             optimizers::parquet_files_in(data.path).empty()))
     return data.path.string();
   const auto table = open_table(data);
   if (!table) throw std::invalid_argument(optimizers::to_string(table.error()));

@@ -5,6 +5,7 @@
 #include "deploy/server/federation/site/steward_driver.hpp"
 #include "messages/text/hexadecimal.hpp"
 #include "messages/types/text_bytes.hpp"
+#include "optimizers/core/data/parquet_parts.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 
@@ -70,7 +71,11 @@ std::vector<catalogue_variable> variables_of(const site_dataset& data, bool is_p
 }  // namespace
 
 std::string data_digest(const member& self, const site_dataset& data) try {
-  const auto content = content_of(data.path);
+  auto content = content_of(data.path);
+  if (data.kind == "csv" && fs::is_directory(data.path)) {
+    for (const auto& part : optimizers::find_parquet_parts(data.path).files)  // also behind links
+      content[part.lexically_relative(data.path).string()] = stamp_of(part);
+  }
   if (content.is_null()) return {};
   // The signature is never stored, so nobody else can test a guess of the data.
   const auto text = "starling/data-digest/1 " +
