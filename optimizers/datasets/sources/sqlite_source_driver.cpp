@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "optimizers/core/machine/shared_library_driver.hpp"
+#include "optimizers/datasets/sources/sql_names.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 
 namespace starling::optimizers {
@@ -15,22 +16,20 @@ class sqlite_query {
  public:
   sqlite_query(std::filesystem::path database, const std::string& query)
       : database_(std::move(database)) {
-    constexpr int read_only = 1, without_mutex = 0x8000, quoted_texts = 1013;
+    constexpr int read_only = 1, without_mutex = 0x8000;
     void* opened = nullptr;
     const int status = sqlite_.ask<int>("sqlite3_open_v2", database_.c_str(), &opened,
                                         read_only | without_mutex, nullptr);
     connection_ = sqlite_.own(opened, "sqlite3_close_v2");
     require(status == 0);
     sqlite_.call("sqlite3_busy_timeout", opened, 30'000);
-    // Otherwise a misspelt name in double quotes is a text, and a filter on it does nothing.
-    require(sqlite_.function<int(void*, int, ...)>("sqlite3_db_config")(opened, quoted_texts, 0,
-                                                                        nullptr) == 0);
     const char* rest = query.c_str();
     const auto prepare = [&] {
       void* prepared = nullptr;
       require(sqlite_.ask<int>("sqlite3_prepare_v2", opened, rest, -1, &prepared, &rest) == 0);
       return sqlite_.own(prepared, "sqlite3_finalize");
     };
+    check_quoted_names(query);
     statement_ = prepare();
     for (int i = 0; i < sqlite_.ask<int>("sqlite3_column_count", statement_.get()); ++i)
       names.emplace_back(sqlite_.ask<const char*>("sqlite3_column_name", statement_.get(), i));
@@ -61,8 +60,13 @@ class sqlite_query {
         } else if (type == real || type == null) {
           columns[i].add(type == real ? real_of(row, at) : std::nan(""));
         } else {
+          // An import writes an empty text for a missing number.
           const char* const text = text_of(row, at);
-          columns[i].add_text(text == nullptr ? "" : text);
+          if (text == nullptr || *text == '\0') {
+            columns[i].add(NAN);
+          } else {
+            columns[i].add_text(text);
+          }
         }
       }
     }
@@ -70,8 +74,34 @@ class sqlite_query {
   }
 
   std::vector<std::string> names;
+  std::vector<std::string> remarks;
 
  private:
+  /// SQLite takes an unknown name in double quotes for a text, so that a filter on a misspelt name
+  /// does nothing. Only a view, which its database has always read so, may rely on that.
+  void check_quoted_names(const std::string& query) {
+    allow_quoted_texts(false);
+    if (compiles(query)) return;
+    const std::string cause = sqlite_.ask<const char*>("sqlite3_errmsg", connection_.get());
+    allow_quoted_texts(true);
+    require(compiles(with_backquoted_names(query)));
+    remarks.push_back("a view has a word in double quotes that is read as a text (" + cause + ')');
+  }
+
+  void allow_quoted_texts(bool allowed) const {
+    constexpr int quoted_texts = 1013;
+    auto* const configure = sqlite_.function<int(void*, int, ...)>("sqlite3_db_config");
+    require(configure(connection_.get(), quoted_texts, allowed ? 1 : 0, nullptr) == 0);
+  }
+
+  [[nodiscard]] bool compiles(const std::string& query) const {
+    void* prepared = nullptr;
+    const int status = sqlite_.ask<int>("sqlite3_prepare_v2", connection_.get(), query.c_str(), -1,
+                                        &prepared, nullptr);
+    sqlite_.ask<int>("sqlite3_finalize", prepared);
+    return status == 0;
+  }
+
   static const shared_library& library() {
     static const shared_library sqlite({"libsqlite3.so.0"}, "run `sudo apt install libsqlite3-0`");
     return sqlite;
@@ -101,7 +131,9 @@ class sqlite_source final : public typed_source {
  public:
   sqlite_source(std::filesystem::path database, std::string query)
       : database_(std::move(database)), query_(std::move(query)) {
-    names = names_ = sqlite_query(database_, query_).names;
+    const sqlite_query prepared(database_, query_);
+    names = names_ = prepared.names;
+    remarks = prepared.remarks;
     may_change = true;
   }
 
