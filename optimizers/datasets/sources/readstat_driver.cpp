@@ -300,6 +300,7 @@ class labelled_source final : public typed_source {
       if (labels_.contains(one.label_set)) columns[i].labels = labels_.at(one.label_set);
       if (columns[i].labels.empty() || !is_sas() || is_v1_) columns[i].what = one.scale.what;
       if (columns[i].what != typed_column::kind::number) columns[i].labels.clear();
+      if (columns[i].labels.empty()) columns[i].remark = one.scale.remark;
     }
     auto order = positions;
     std::ranges::sort(order);
