@@ -61,18 +61,47 @@ inline std::optional<double> read_date(std::string_view text, column_request::fo
   return static_cast<double>(std::chrono::sys_days(date).time_since_epoch().count());
 }
 
-/// Where a cell stands in a list of words, however its number is written.
+enum class cell_type : unsigned char {
+  guessed,  ///< A cell of a text format, or a number: "0389" is 389, and "NA" is missing.
+  text      ///< A text or a label of a typed source.
+};
+
+/// Of the cells that the column stores, without their labels.
+inline cell_type type_of_cells(const typed_column& column) {
+  const bool is_text = column.what == typed_column::kind::text && !column.is_guessed;
+  return is_text ? cell_type::text : cell_type::guessed;
+}
+
+/// Where a cell stands in a list of words. A guessed cell matches however its number is written.
 inline std::optional<std::size_t> position_in(const std::vector<std::string>& words,
-                                              std::string_view cell, char decimal = '.') {
-  if (const auto index = find_word(words, one_spelling(cell))) return index;
+                                              std::string_view cell, char decimal = '.',
+                                              cell_type type = cell_type::guessed) {
+  const auto index = find_word(words, one_spelling(cell));
   const auto number = read_float64(cell, decimal);
-  return number ? find_word(words, shortest_decimal(*number)) : std::nullopt;
+  if (type == cell_type::guessed)
+    return index || !number ? index : find_word(words, shortest_decimal(*number));
+  const bool is_other_spelling =
+      index && number && words[*index] != cell && read_float64(words[*index], '.');
+  return is_other_spelling ? std::nullopt : index;
+}
+
+/// For a text that is none of the words: a remark if it would be one as a number, and else empty.
+inline std::string remark_on_same_number(const std::vector<std::string>& words,
+                                         std::string_view text) {
+  const auto index = position_in(words, text);
+  return index ? "the text " + quoted_cell(text) + " is not " + quoted_cell(words[*index]) : "";
 }
 
 /// "none" and "nil" may be categories.
 inline bool means_missing(std::string_view word, reader_version reader = {}) {
   return is_missing_for(reader, word) && in_small_letters(word) != "none" &&
          in_small_letters(word) != "nil";
+}
+
+/// A dash may be the opposite of a plus.
+inline bool label_means_missing(std::string_view label, reader_version reader = {}) {
+  return means_missing(label, reader) && label != "-" && label != "--" && label != "\u2013" &&
+         label != "\u2014";
 }
 
 /// Converts the cells of one column.
@@ -91,12 +120,12 @@ class cell_parser {
   [[nodiscard]] double factor() const { return factor_; }
 
   /// None: the cell does not fit the column.
-  std::optional<double> parse(std::string_view cell) {
-    auto value = convert(cell);
+  std::optional<double> parse(std::string_view cell, cell_type type = cell_type::guessed) {
+    auto value = convert(cell, type);
     if (!request_.lenient) return value;
     unit_.reset();
     has_booleans_ = beyond_booleans_ = false;
-    if (!value && missing_words_.size() < 5) missing_words_.insert(quoted_cell(cell));
+    if (!value) note_missing(cell);
     return value.value_or(missing_cell);
   }
 
@@ -137,11 +166,10 @@ class cell_parser {
             {run_cause::undeclared_level, request_.name}};
   }
 
-  /// Says which words count as missing, and which unit the factor has converted.
+  /// Says how doubtful cells were read, and which unit the factor has converted.
   void add_remark(std::vector<std::string>& remarks) const {
-    for (const auto& word : missing_words_)
-      remarks.push_back("column " + quoted_cell(request_.name) + ": " + word +
-                        " counts as missing");
+    for (const auto& note : notes_)
+      remarks.push_back("column " + quoted_cell(request_.name) + ": " + note);
 
     if (!has_unit()) return;
     remarks.push_back("column " + quoted_cell(request_.name) + ": 1 " + quoted_cell(*unit_) +
@@ -152,14 +180,39 @@ class cell_parser {
  private:
   using form = column_request::form;
 
-  std::optional<double> convert(std::string_view cell) {
+  void note(std::string text) {
+    constexpr std::size_t notes_max = 5;
+    if (!text.empty() && notes_.size() < notes_max) notes_.insert(std::move(text));
+  }
+  void note_missing(std::string_view cell) { note(quoted_cell(cell) + " counts as missing"); }
+
+  std::optional<double> convert(std::string_view cell, cell_type type) {
+    const bool is_text = type == cell_type::text;
+    const bool wants_number =
+        request_.read_as == form::plain && levels_.empty() && !request_.presence_only;
     const auto& absent = request_.missing_codes;
-    if (!absent.empty() && position_in(absent, cell, decimal_)) return missing_cell;
-    if (request_.presence_only) return is_missing_for(reader_, cell) ? missing_cell : 1;
-    if (!levels_.empty()) return level_of(cell);
-    if (request_.read_as == form::plain)
-      return is_ascii(cell) ? number_of(cell) : number_of(one_spelling(cell));
-    if (is_missing_for(reader_, cell)) return missing_cell;
+    if (!absent.empty()) {
+      const auto compared_as = wants_number ? cell_type::guessed : type;
+      if (position_in(absent, cell, decimal_, compared_as)) return missing_cell;
+      if (compared_as == cell_type::text) note(remark_on_same_number(absent, cell));
+    }
+    if (is_text && cell.empty() && levels_.empty()) return missing_cell;
+    if (request_.presence_only) return !is_text && is_missing_for(reader_, cell) ? missing_cell : 1;
+    if (!levels_.empty()) return level_of(cell, type);
+    const auto value = wants_number
+                           ? (is_ascii(cell) ? number_of(cell) : number_of(one_spelling(cell)))
+                           : date_or_hash_of(cell, is_text);
+    if (is_text && value && std::isnan(*value)) note_missing(cell);
+    if (is_text && value && wants_number && !has_noted_zero_ && has_leading_zero(cell)) {
+      has_noted_zero_ = true;
+      note("texts such as " + quoted_cell(cell) + " are read as numbers");
+    }
+    return value;
+  }
+
+  [[nodiscard]] std::optional<double> date_or_hash_of(std::string_view cell, bool is_text) const {
+    const bool keeps_word = is_text && request_.read_as == form::hash;
+    if (!keeps_word && is_missing_for(reader_, cell)) return missing_cell;
     if (request_.read_as != form::hash) return read_date(cell, request_.read_as);
     if (cell.ends_with(".0")) cell.remove_suffix(2);
     return static_cast<double>(messages::substream(0, cell) >> 12U);
@@ -191,15 +244,23 @@ class cell_parser {
     return truth ? factor_ : 0;
   }
 
-  /// A declared level wins over a word for a missing value, and "none" may be a category.
-  std::optional<double> level_of(std::string_view cell) {
+  /// A declared level wins over a word for a missing value, and "none" may be a category. A text
+  /// counts as missing only where it would otherwise be an error.
+  std::optional<double> level_of(std::string_view cell, cell_type type) {
     constexpr std::size_t cache_size_max = 100'000;
     if (const auto known = cache_.find(cell); known != cache_.end()) return known->second;
-    const auto index = position_in(levels_, cell, decimal_);
-    const auto word = in_small_letters(cell);
-    const bool is_other = !index && !means_missing(cell, reader_);
-    if (is_other && request_.read_as != form::match) return std::nullopt;
-    if (!index && word == "unknown") missing_words_.insert(quoted_cell(cell));
+    const bool is_text = type == cell_type::text && !cell.empty();
+    const bool may_be_other = request_.read_as == form::match;
+    const auto index = position_in(levels_, cell, decimal_, type);
+    const bool is_missing_word = !index && means_missing(cell, reader_);
+    const bool is_other = !index && (!is_missing_word || (is_text && may_be_other));
+    if (is_other && !may_be_other) return std::nullopt;
+    if (is_other && is_text) {
+      note(is_missing_word ? quoted_cell(cell) + " is a text; --missing declares it as missing"
+                           : remark_on_same_number(levels_, cell));
+    } else if (is_missing_word && (is_text || in_small_letters(cell) == "unknown")) {
+      note_missing(cell);
+    }
     const double value = index ? static_cast<double>(*index) : is_other ? -1 : missing_cell;
     if (cache_.size() < cache_size_max) cache_.emplace(cell, value);
     return value;
@@ -207,7 +268,8 @@ class cell_parser {
 
   const column_request& request_;
   reader_version reader_;
-  std::set<std::string> missing_words_;
+  std::set<std::string> notes_;
+  bool has_noted_zero_ = false;
   char decimal_;
   double factor_;
   bool has_factor_;  ///< Only then may cells have a unit.

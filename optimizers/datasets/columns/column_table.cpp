@@ -96,8 +96,10 @@ std::optional<table_fault> read_column(const typed_column& column, const column_
     };
     const bool is_coded = coded != nullptr && (is_code(coded->stored(rows[i], buffer)) ||
                                                is_code(coded->shown(rows[i], buffer)));
-    const auto cell = is_coded ? "" : labels.text_of(column.stored(rows[i], buffer));
-    const auto value = parser.parse(cell);
+    const auto code = is_coded ? "" : column.stored(rows[i], buffer);
+    const auto cell = is_coded ? "" : labels.text_of(code);
+    const auto value =
+        parser.parse(cell, labels.gives_label(code) ? cell_type::text : type_of_cells(column));
     if (!value) return parser.fault(out.line(i), cell);
     cells.push_back(*value);
   }

@@ -41,7 +41,9 @@ label_reading::label_reading(const typed_column& column, const column_request& r
   for (const auto& [code, label] : column.labels) {
     const auto& absent = request.missing_codes;
     const bool is_absent =
-        position_in(absent, label) || (!read_float64(label, '.') && position_in(absent, code));
+        position_in(absent, label, '.',
+                    has_leading_zero(label) ? cell_type::text : cell_type::guessed) ||
+        (!read_float64(label, '.') && position_in(absent, code, '.', type_of_cells(column)));
     meanings_[code] = {is_absent ? "" : label};
     if (is_absent) continue;
     balance += int{position_in(request.levels, code).has_value()} -
@@ -59,7 +61,8 @@ label_reading::label_reading(const typed_column& column, const column_request& r
                                     : !wants_numbers || labels_are_numbers());
   }
   for (auto& [code, one] : meanings_) {
-    const bool is_absent = means_missing(one.label, reader) && !position_in(request.levels, code);
+    const bool is_absent =
+        label_means_missing(one.label, reader) && !position_in(request.levels, code);
     one.text = uses_labels_ || one.label.empty() ? one.label : is_absent ? "" : code;
     if (const auto truth = uses_truth_ ? truth_of_label(one.label) : std::nullopt)
       one.text = *truth ? "yes" : "no";

@@ -17,6 +17,10 @@ class label_reading {
 
   /// What stands for a stored cell.
   [[nodiscard]] std::string_view text_of(std::string_view code);
+  /// Whether that is a label, and not the cell itself.
+  [[nodiscard]] bool gives_label(std::string_view code) const {
+    return uses_labels_ && meanings_.contains(code);
+  }
   /// Call it after the last cell.
   void add_remarks(column_values& to) const;
 

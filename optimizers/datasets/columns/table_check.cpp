@@ -59,8 +59,10 @@ class variable_check {
       add(run_cause::no_values, "no row has a value", read->rows);
       return std::nullopt;
     }
-    check_values(
-        [&](std::size_t row) { return std::isnan(values_[row]) && !std::isnan(filled[row]); });
+    check_values([&](std::size_t row) {
+      return std::isnan(values_[row]) && !std::isnan(filled[row]) && !is_missing(cell(row)) &&
+             !position_in(declared_.missing, cell(row));
+    });
     for (const auto& [text, why] : read->causes) {
       if (why.cause != run_cause::units_not_converted || declared_.unit.empty())
         found_.push_back({{why.cause, declared_.name}, text, read->rows});
@@ -69,13 +71,20 @@ class variable_check {
   }
 
  private:
+  const std::string& cell(std::size_t row) {
+    if (cells_.empty()) cells_ = table_.texts(declared_.name).value();
+    return cells_[row];
+  }
+
   void check_values(const std::function<bool(std::size_t)>& is_unread) {
     const auto type = declared_.type;
     if (type == declared_kind::text) return;
     if (type == declared_kind::date) return add_rows(run_cause::not_a_date, "no date", is_unread);
     if (type == declared_kind::category) {
       return add_rows(run_cause::undeclared_level, "none of " + messages::listed(declared_.levels),
-                      [&](std::size_t row) { return values_[row] < 0; });
+                      [&](std::size_t row) {
+                        return values_[row] < 0 && !means_missing(cell(row), table_.reader());
+                      });
     }
     add_rows(run_cause::not_a_number, "no number", is_unread);
     add_rows(run_cause::wrong_type,
@@ -100,20 +109,19 @@ class variable_check {
   void add_rows(run_cause cause, const std::string& what,
                 const std::function<bool(std::size_t)>& offends) {
     constexpr std::size_t kept_max = 100, shown_max = 5;
-    std::vector<std::string> cells;
     std::map<std::string, std::size_t> values;
     std::size_t rows = 0;
     for (std::size_t row = 0; row < values_.size(); ++row) {
       if (!offends(row)) continue;
-      if (rows++ == 0) cells = table_.texts(declared_.name).value();
-      if (values.size() < kept_max || values.contains(cells[row])) ++values[cells[row]];
+      ++rows;
+      if (values.size() < kept_max || values.contains(cell(row))) ++values[cell(row)];
     }
     if (rows == 0) return;
     std::vector<std::string> shown;
-    for (const auto& [cell, times] : values) {
+    for (const auto& [text, times] : values) {
       if (shown.size() == shown_max) shown.emplace_back("…");
       if (shown.size() < shown_max)
-        shown.push_back(quoted_cell(cell) + " (" + std::to_string(times) + ')');
+        shown.push_back(quoted_cell(text) + " (" + std::to_string(times) + ')');
     }
     add(cause,
         std::to_string(rows) + (rows == 1 ? " row has " : " rows have ") + what + ": " +
@@ -126,6 +134,7 @@ class variable_check {
   const starling::dataset::variable& declared_;
   std::vector<mismatch>& found_;
   std::span<const double> values_;
+  std::vector<std::string> cells_;  ///< Read when the first is needed.
 };
 
 }  // namespace

@@ -68,7 +68,9 @@ void typed_column::finish() {
   for (std::size_t row = 0; row < size(); ++row) {
     const auto cell = stored(row, unused);
     const auto number = read_float64(cell, decimal);
-    if (!number && !is_missing(cell)) return;
+    const bool fits = is_guessed ? number || is_missing(cell)
+                                 : cell.empty() || (number && !has_leading_zero(cell));
+    if (!fits) return;
     if (row == 0) read.reserve(size());
     read.push_back(number.value_or(NAN));
   }
@@ -94,6 +96,10 @@ std::string_view typed_column::shown(std::size_t row, std::string& buffer) const
   const auto code = stored(row, buffer);
   const auto label = labels.find(code);
   return label == labels.end() ? code : label->second;
+}
+
+bool has_leading_zero(std::string_view text) {
+  return text.size() > 1 && text[0] == '0' && text[1] >= '0' && text[1] <= '9';
 }
 
 double widened(float number) {

@@ -51,7 +51,8 @@ class typed_column {
   [[nodiscard]] std::size_t size() const {
     return what == kind::text ? ends_.size() : numbers().size();
   }
-  /// Of a column of texts, empty unless each is a plain number or missing.
+  /// Of a column of texts, empty unless each is a plain number or missing. "0389" is a number only
+  /// if the column `is_guessed`.
   [[nodiscard]] std::span<const double> numbers() const { return owner_ ? borrowed_ : numbers_; }
   /// A cell as a text file would have it, without its label. The result may point into `buffer`.
   [[nodiscard]] std::string_view stored(std::size_t row, std::string& buffer) const;
@@ -67,6 +68,9 @@ class typed_column {
   std::string letters_;
   std::vector<std::uint32_t> ends_;
 };
+
+/// As a code such as "0389" has, and no number.
+bool has_leading_zero(std::string_view text);
 
 /// The shortest decimal that rounds to this float: 1.2, not 1.2000000477.
 double widened(float number);

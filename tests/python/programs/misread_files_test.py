@@ -3,6 +3,7 @@ import os
 import pathlib
 import sqlite3
 import struct
+import subprocess
 
 import numpy as np
 import pandas as pd
@@ -109,3 +110,59 @@ def test_queries_mean_what_they_say(summary, postgresql):
                     f"postgresql://127.0.0.1:{port}/postgres?user=steward&application_name=a@b"):
         query.write_text(f"-- database: {address}\nSELECT generate_series(1, 3) AS age")
         assert summary(query, "age") == (3, 2)
+
+
+def test_only_a_view_may_have_a_text_in_double_quotes(summary):
+    database = sqlite3.connect("t.db")
+    pd.DataFrame({"age": [20, 30, 70], "sex": ["f", "f", "m"]}).to_sql("p", database)
+    database.execute('CREATE VIEW women AS SELECT * FROM p WHERE sex = "f"')
+    query = pathlib.Path("t.sql")
+    query.write_text('-- database: t.db\nSELECT "age" FROM women')
+    assert summary(query, "age") == (2, 25)
+    query.write_text('-- database: t.db\nSELECT age FROM women WHERE "agee" <> 20')
+    assert "no such column: agee" in summary(query, "age", status=2)
+
+
+def test_a_mapping_converts_a_number_that_has_a_label(summary):
+    pyreadstat.write_sav(pd.DataFrame({"y": [0.0, 1, 2, 3]}), "t.sav",
+                         variable_value_labels={"y": {0: "None"}})
+    for rule, mean in ("factor: 7", 10.5), ("values: {3: 5}", 2):
+        pathlib.Path("t.mapping.yaml").write_text(f"variables: {{y: {{{rule}}}}}")
+        assert summary("t.sav", "y") == (4, mean)
+
+
+def warnings_of(file, column):
+    return subprocess.run([os.environ["STARLING_PROGRAM"], "program", "run", "summary", "--data",
+                           file, "--columns", "y", "--derive", f"y={column}"],
+                          check=True, text=True, capture_output=True).stderr
+
+
+def test_int96_time_stamps_are_instants(summary, duckdb, monkeypatch):
+    monkeypatch.setenv("TZ", "America/Lima")
+    local = pd.DataFrame({"x": [pd.Timestamp("2021-01-01")] * 20})
+    zoned = local.assign(x=local.x.dt.tz_localize("Europe/Berlin"))
+    for table, has_schema, year in (zoned, True, 2021), (local, True, 2021), (zoned, False, 2020):
+        pq.write_table(pa.table(table), "t.parquet", flavor="spark", store_schema=has_schema)
+        assert summary("t.parquet", "y", "--derive", "y=year(date(x))") == (20, year)
+        assert ("those of UTC" in warnings_of("t.parquet", "date(x)")) != has_schema
+
+
+def test_times_and_partly_shown_dates_say_their_unit(command):
+    table = pd.DataFrame({"T": [43200.0] * 20, "Y": 22281.0})
+    pyreadstat.write_sav(table, "t.sav", variable_format={"T": "TIME8"})
+    pyreadstat.write_xport(table, "t.xpt", variable_format={"T": "TIME8.", "Y": "YEAR4."})
+    assert "seconds" in warnings_of("t.sav", "T") and "seconds" in warnings_of("t.xpt", "T")
+    assert "days since 1960" in warnings_of("t.xpt", "Y")
+
+
+def test_a_parquet_folder_has_all_its_rows(summary, duckdb):
+    for name in "t/year=2026/a.parquet", "t/year=2026/000000_0", "old/a.parquet":
+        os.makedirs(os.path.dirname(name), exist_ok=True)
+        pq.write_table(pa.table({"x": range(20)}), name)
+    os.symlink("../old", "t/year=2023")
+    assert summary("t", "year") == (len(pd.read_parquet("t")), 2025)
+    os.symlink("year=2026", "t/latest")
+    assert summary("t", "year") == (60, 2025)
+    assert "left out: latest" in warnings_of("t", "x")
+    os.rename("old", "unmounted")
+    assert "year=2023 cannot be read" in summary("t", "x", status=2)

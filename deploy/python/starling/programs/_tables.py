@@ -4,6 +4,7 @@ from __future__ import annotations
 import importlib.util
 import os
 from datetime import timedelta
+from decimal import Decimal
 from typing import Any, Mapping
 
 import numpy as np
@@ -14,6 +15,7 @@ from starling.client import Array
 
 _FORMAT_KEYS = ("separator", "decimal", "header", "encoding", "sheet", "columns", "mapping",
                 "reader")
+_NUMBERS = (int, float, Decimal, np.integer, np.floating)
 
 
 def is_path(table: object) -> bool:
@@ -84,8 +86,21 @@ def _cells(where: str, column: Any) -> Array | list[str]:
     if missing is None:
         missing = np.asarray(column.isna() if hasattr(column, "isna")
                              else [cell is None or cell != cell for cell in column])
-    return ["" if absent else _text(cell) for cell, absent in zip(cells, missing)]
+    values = [None if absent else _plain(cell) for cell, absent in zip(cells, missing)]
+    if all(value is None or isinstance(value, float) for value in values):
+        return np.array(values, float)
+    return ["" if value is None else _text(value) for value in values]
 
 
-def _text(cell: object) -> str:
-    return str(cell / timedelta(days=1) if isinstance(cell, timedelta) else cell)
+def _plain(cell: object) -> float | str:
+    """A number is a float, unless it is an integer that would lose digits."""
+    if isinstance(cell, timedelta):
+        return cell / timedelta(days=1)
+    if isinstance(cell, (bool, np.timedelta64)) or not isinstance(cell, _NUMBERS):
+        return str(cell)
+    text = str(cell)
+    return text if text.lstrip("-").isdigit() and abs(int(text)) > 2**53 else float(text)
+
+
+def _text(value: float | str) -> str:
+    return value if isinstance(value, str) else str(value).removesuffix(".0")

@@ -36,3 +36,7 @@ TEST_CASE("codes are numbers only with a warning, and declared levels choose the
   CHECK(reading_of(sexes, {"sex", {"1", "2"}}) == "1|2|9|");
   CHECK(reading_of({{"1", "low"}, {"2", "low"}}, {"grade", {"low", "high"}}) == "low|low|9|");
 }
+
+TEST_CASE("a label that is a dash does not make its code missing") {
+  CHECK(reading_of({{"1", "+"}, {"2", "-"}, {"9", "unknown"}}) == "1|2||by codes");
+}
