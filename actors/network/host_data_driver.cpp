@@ -16,7 +16,8 @@
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/membership/host_lists.hpp"
 #include "actors/privacy/private_data.hpp"
-#include "aggregation/catalogue/rules.hpp"
+
+#include "actors/network/host_profiles.hpp"
 #include "aggregation/robust/claim_bounds.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/split.hpp"
@@ -27,6 +28,8 @@
 #include "optimizers/datasets/schema/own_table.hpp"
 #include "optimizers/datasets/schema/schema_bytes.hpp"
 #include "optimizers/datasets/schema/unit_check.hpp"
+#include "optimizers/datasets/typed/site_tables.hpp"
+#include "optimizers/datasets/typed/table_notice.hpp"
 
 namespace starling::actors {
 
@@ -70,6 +73,7 @@ struct own_data {
   optimizers::member_schema told;
   std::function<result<optimizers::data_split, optimizers::data_error>(optimizers::joint_schema)>
       fit;
+  std::shared_ptr<optimizers::typed_site> typed{};  ///< Of a table that reader 3 may take.
 };
 
 result<own_data, optimizers::data_error> read_table(const host_options& here, dataset::csv options,
@@ -80,16 +84,22 @@ result<own_data, optimizers::data_error> read_table(const host_options& here, da
   options.path = own.empty() ? data_of(here, options.path) : own;
   options.columns.insert(options.columns.end(), here.columns.begin(), here.columns.end());
   const auto seed = optimizers::split_seed(o.seed, options.path, o.split_by_file_name);
-  auto table = optimizers::read_own_table(here.name, options, seed,
-                                          {settings.shared_inputs, settings.shared_classes});
+  auto table = optimizers::read_site(here.name, options, seed,
+                                     {settings.shared_inputs, settings.shared_classes});
   if (!table) return failure{table.error()};
-  auto told = table->told;
-  const auto held = std::make_shared<optimizers::own_table>(*std::move(table));
-  return own_data{std::move(told), [held](optimizers::joint_schema joint) {
-                    std::vector<optimizers::own_table> tables;
-                    tables.push_back(std::move(*held));
-                    return optimizers::fit_own_tables(std::move(tables), std::move(joint));
-                  }};
+  own_data out;
+  if (table->typed) out.typed = std::make_shared<optimizers::typed_site>(*std::move(table->typed));
+  if (!table->by_names) return out;
+  out.told = table->by_names->told;
+  out.fit = [held = std::make_shared<optimizers::own_table>(*std::move(table->by_names)),
+             options](optimizers::joint_schema joint) {
+    std::vector<optimizers::own_table> tables;
+    tables.push_back(std::move(*held));
+    auto examples = optimizers::fit_own_tables(std::move(tables), std::move(joint));
+    if (examples) optimizers::complete_untyped(*examples, options);
+    return examples;
+  };
+  return out;
 }
 
 result<own_data, optimizers::data_error> read_examples(const host_options& here,
@@ -131,24 +141,42 @@ result<own_data, optimizers::data_error> no_table() {
                   }};
 }
 
-/// Changes only what the host of a simulated adversary says.
-void falsify_columns(const plan& run, optimizers::table_schema& told) {
+bool lies_of_columns(const plan& run) {
   for (std::uint32_t i = 0; i < run.options.nodes; ++i) {
-    if (!run.lives_here({i}) ||
-        !claims_falsely(run.options, {i}, false_claim::columns, run.options.adversaries.from_round))
-      continue;
-    for (float& mean : told.scaling.offset) mean *= falsely_claimed_value;
-    if (told.summary && !told.summary->class_counts.empty())
-      told.summary->class_counts.front() *= static_cast<std::uint64_t>(falsely_claimed_value);
-    return;
+    if (run.lives_here({i}) &&
+        claims_falsely(run.options, {i}, false_claim::columns, run.options.adversaries.from_round))
+      return true;
   }
+  return false;
+}
+
+/// Changes only what the host of a simulated adversary says.
+void falsify_columns(optimizers::table_schema& told) {
+  for (float& mean : told.scaling.offset) mean *= falsely_claimed_value;
+  if (told.summary && !told.summary->class_counts.empty())
+    told.summary->class_counts.front() *= static_cast<std::uint64_t>(falsely_claimed_value);
+}
+
+/// What this host tells of its data. A guest goes by what the members have agreed on.
+result<std::vector<std::uint8_t>, no_host_data> notice_of(own_data& mine, const plan& run) {
+  const auto& here = run.options.hosts.list[run.home->here()];
+  const bool counts = balances_classes(run.options), lies = lies_of_columns(run);
+  if (auto& summary = mine.told.schema.summary; summary && !counts) summary->class_counts.clear();
+  if (lies) falsify_columns(mine.told.schema);
+  if (!learns(here) || here.is_seat()) return std::vector<std::uint8_t>();
+  const auto* by_names = mine.fit ? &mine.told.schema : nullptr;
+  if (!mine.typed) return optimizers::table_notice(by_names, nullptr);
+  const auto profile = profile_to_tell(mine.typed->told.table, counts, lies);
+  auto notice = optimizers::table_notice(by_names, &profile);
+  if (notice.size() <= messages::notice_max) return notice;
+  if (mine.fit) return optimizers::table_notice(by_names, nullptr);
+  return failure{
+      no_host_data{"the profile of this table exceeds 1 MiB; leave columns out with data.columns"}};
 }
 
 /// With a defence, no site's class counts may outweigh the others'. Scales are medians anyway.
 void bound_class_counts(std::vector<optimizers::member_schema>& members, const swarm_options& o) {
-  const auto named = in_force(o.aggregation);
-  const auto liars =
-      named ? named->claims_doubted(o.nodes) : aggregation::byzantine_max(o.aggregation, o.nodes);
+  const auto liars = doubted_claims(o);
   std::vector<std::vector<std::uint64_t>*> counts;
   std::vector<double> totals;
   for (auto& member : members) {
@@ -235,6 +263,33 @@ std::optional<no_host_data> compare_readers(const plan& run, const messages::not
   return std::nullopt;
 }
 
+/// By readers 1 and 2, and for pictures and arrays.
+result<optimizers::data_split, no_host_data> fit_by_names(const plan& run, own_data& mine,
+                                                          bool has_data,
+                                                          const messages::notices& said,
+                                                          const std::filesystem::path& own) {
+  auto members = read_notices(said, authors_of(said, run));
+  if (!members) return failure{no_host_data{members.error()}};
+  std::vector<std::string> remarks;
+  if (auto wrong = compare_readers(run, said, own, remarks)) return failure{*wrong};
+  bound_class_counts(*members, run.options);
+  const auto* table = std::get_if<dataset::csv>(&run.options.data);
+  auto joint =
+      optimizers::agree(*members, table == nullptr ? dataset::scaling::none : table->scale);
+  if (!joint) return failure{no_host_data{joint.error()}};
+  joint->remarks.insert(joint->remarks.end(), remarks.begin(), remarks.end());
+  if (has_data && !is_among_notices(mine.told, *members)) {
+    for (auto& remark : optimizers::compare_units(mine.told, *members)) {
+      joint->remarks.push_back(
+          attributed(joint->causes, {run_cause::units_differ}, std::move(remark)));
+    }
+  }
+  auto examples = mine.fit(*std::move(joint));
+  if (!examples)
+    return failure{no_host_data{to_string(examples.error()), false, examples.error().why}};
+  return *std::move(examples);
+}
+
 /// In a private run there is nothing to negotiate: hosts only check that they declare the same.
 result<host_data, no_host_data> compare_declared_data(const std::shared_ptr<const plan>& shared,
                                                       const host_settings& settings,
@@ -291,7 +346,8 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
   if (o.privacy.enabled()) return compare_declared_data(shared, settings, own, interrupt);
   const auto& hosts = o.hosts.list;
   const auto& here = hosts[shared->home->here()];
-  const auto* table = std::get_if<dataset::csv>(&o.data);
+  const auto data = data_options_of(o);
+  const auto* table = std::get_if<dataset::csv>(&data);
   const bool has_data = !lacks_table(here, own, o);
   auto mine_alone = !has_data          ? no_table()
                     : table == nullptr ? read_examples(here, own, o, settings)
@@ -299,34 +355,23 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
   if (!mine_alone)
     return failure{no_host_data{to_string(mine_alone.error()), false, mine_alone.error().why}};
 
-  if (auto& summary = mine_alone->told.schema.summary; summary && !balances_classes(o)) {
-    summary->class_counts.clear();
-  }
-  falsify_columns(*shared, mine_alone->told.schema);
-  // A guest goes by what the members have agreed on.
-  auto told = learns(here) && !here.is_seat() ? optimizers::to_msgpack(mine_alone->told.schema)
-                                              : std::vector<std::uint8_t>();
-  auto said = exchange_notices(shared, settings, std::move(told), interrupt);
+  auto told = notice_of(*mine_alone, *shared);
+  if (!told) return failure{told.error()};
+  auto said = exchange_notices(shared, settings, *std::move(told), interrupt);
   if (!said) return failure{no_host_data{said.error(), true}};
-  auto members = read_notices(**said, authors_of(**said, *shared));
-  if (!members) return failure{no_host_data{members.error()}};
-  std::vector<std::string> remarks;
-  if (auto wrong = compare_readers(*shared, **said, own, remarks)) return failure{*wrong};
-  bound_class_counts(*members, o);
-  const auto scale = table == nullptr ? dataset::scaling::none : table->scale;
-  auto joint = optimizers::agree(*members, scale);
-  if (!joint) return failure{no_host_data{joint.error()}};
-  joint->remarks.insert(joint->remarks.end(), remarks.begin(), remarks.end());
-  if (has_data && !is_among_notices(mine_alone->told, *members)) {
-    for (auto& remark : optimizers::compare_units(mine_alone->told, *members)) {
-      joint->remarks.push_back(
-          attributed(joint->causes, {run_cause::units_differ}, std::move(remark)));
+  if (table != nullptr) {
+    std::vector<std::string> authors;
+    for (const auto& host : authors_of(**said, *shared)) authors.push_back(host.name);
+    auto typed =
+        typed_examples_of_host(**said, authors, mine_alone->typed.get(), has_data, *table, o.seed);
+    if (!typed) return failure{no_host_data{typed.error().why, false, typed.error().cause}};
+    if (*typed) {
+      add_other_hosts(**typed, hosts, here);
+      return host_data{**std::move(typed), *std::move(said)};
     }
   }
-
-  auto examples = mine_alone->fit(*std::move(joint));
-  if (!examples)
-    return failure{no_host_data{to_string(examples.error()), false, examples.error().why}};
+  auto examples = fit_by_names(*shared, *mine_alone, has_data, **said, own);
+  if (!examples) return failure{examples.error()};
   add_other_hosts(*examples, hosts, here);
   return host_data{*std::move(examples), *std::move(said)};
 }

@@ -207,7 +207,11 @@ int show_judgement(model_arguments& a) {
                   (model.schema.classes.empty() ? "" : " (" + listed(model.schema.classes) + ")"));
   }
   tell_remarks(model, rows);
-  if (!a.held_out && !held_out.empty() && held_out.size() < said.figures->examples) {
+  if (!a.held_out && !held_out.empty() && rows.held_out->is_by_rule) {
+    std::cerr << "if the run has read rows of this table, these figures include trained rows; "
+                 "--held-out evaluates only the "
+              << grouped(held_out.size()) << " that no training of this model can have seen\n";
+  } else if (!a.held_out && !held_out.empty() && held_out.size() < said.figures->examples) {
     std::cerr << "the run read these rows too; --held-out evaluates only the "
               << grouped(held_out.size()) << " that its own figures were measured on\n";
   }

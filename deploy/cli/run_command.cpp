@@ -28,6 +28,7 @@
 #include "deploy/report/progress.hpp"
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/run_summary.hpp"
+#include "deploy/report/table_report.hpp"
 #include "optimizers/registry.hpp"
 
 namespace starling::deploy {
@@ -74,7 +75,7 @@ bool write_results(const run_arguments& a, const whole_run& done, const report_i
   const auto written = done.write_report();
   const std::string page =
       check(written) && !written->empty() ? std::filesystem::absolute(*written).string() : "";
-  if (json_out) std::cout << to_json(input.result, input.diagnosis);
+  if (json_out) std::cout << run_json(input);
   if (!a.quiet) {
     if (!json_out) std::cout << summary(input.result, input.diagnosis);
     if (!page.empty()) (json_out ? std::cerr : std::cout) << "report           " << page << '\n';

@@ -6,6 +6,7 @@
 
 #include "deploy/config/combinations.hpp"
 #include "deploy/config/lasting_keys.hpp"
+#include "deploy/config/table_defaults.hpp"
 #include "messages/assertion.hpp"
 
 namespace starling::deploy {
@@ -143,10 +144,45 @@ struct edition_entry {
   /// False wherever the value would be rejected. It sees the values of the rows above it.
   bool (*suits)(const swarm_options&, swarm_use);
   const char* where;
+  /// Computes the value, which `value` then describes.
+  std::string (*compute)(const swarm_options&) = nullptr;
+  bool is_for_tables = false;  ///< A program's struct replaces it without a warning.
 };
+
+constexpr edition_entry for_tables(const char* path, const char* value,
+                                   bool (*suits)(const swarm_options&, swarm_use),
+                                   const char* where,
+                                   std::string (*compute)(const swarm_options&) = nullptr) {
+  return {2, path, value, suits, where, compute, true};
+}
+constexpr const char* with_adamw = "With that optimizer";
 
 /// The rows of a released edition never change.
 constexpr std::array edition_entries{
+    for_tables("swarm.nodes", "counted", may_count_nodes,
+               "The nodes of `hosts.list`; or for a table, one for each file, unless keys such as "
+               "`data.partition` divide a single one",
+               counted_nodes),
+    for_tables("data.reader", "3", learns_from_table, "For a table"),
+    for_tables("data.test_fraction", "0.1", learns_from_table, "For a table"),
+    for_tables("data.validation_fraction", "0.1", may_validate,
+               "For a table, without personal models"),
+    for_tables("data.detect_regression", "true", may_detect_regression,
+               "For a table, unless `data.regression` is set or the model is `softmax`"),
+    for_tables("topology.kind", "mesh or star", may_choose_topology,
+               "For a table in synchronous rounds: a mesh of up to 16 nodes, or else a star",
+               topology_for_table),
+    for_tables("model.layers", "[auto, 64, auto]", may_choose_layers, "For a table"),
+    for_tables("strategy.kind", "adamw", may_choose_optimizer,
+               "For a table and `linear`, `softmax` or `mlp`, without `strategy.momentum`"),
+    for_tables("strategy.learning_rate", "0.005", has_chosen_optimizer, with_adamw),
+    for_tables("strategy.weight_decay", "0.3", has_chosen_optimizer, with_adamw),
+    for_tables("strategy.clip", "1", has_chosen_optimizer, with_adamw),
+    for_tables("strategy.batch", "64", has_chosen_optimizer, with_adamw),
+    for_tables("strategy.scale_batch", "true", has_chosen_optimizer, with_adamw),
+    for_tables("strategy.schedule", "cosine", has_chosen_optimizer, with_adamw),
+    for_tables("rounds.max", "200", stops_on_validation, "For a table with validation rows"),
+    for_tables("rounds.patience", "30", stops_on_validation, "For a table with validation rows"),
     edition_entry{1, "objective.shared", "true", needs_shared_search,
                   "With a program as the objective, variables, constraints, a budget or a time "
                   "limit"},
@@ -181,11 +217,25 @@ constexpr std::array edition_entries{
                   "normalisation or may be the user's own"},
 };
 
-void assign_default(const key& one, const std::string& text, swarm_options& options) {
+void assign_value(const key& one, const std::string& text, swarm_options& options) {
   const auto parsed = parse_document(text, edition_path);
   STARLING_ASSERT(static_cast<bool>(parsed), "an edition has a value that is not YAML");
   const auto wrong = one.read(*parsed, {}, options);
   STARLING_ASSERT(!wrong, "an edition has a value that its key rejects");
+}
+
+/// Another kind keeps the values that the user has given to its keys.
+void assign_default(const key& one, const std::string& text, swarm_options& options) {
+  std::vector<std::pair<const key*, std::string>> kept;
+  for (const auto& path : options.edition.stated_keys) {
+    const key* stated = one.chooses() ? find_key(path) : nullptr;
+    if (stated == nullptr || stated->chooser != one.path || stated == &one) continue;
+    if (auto value = stated->write(options)) kept.emplace_back(stated, *std::move(value));
+  }
+  assign_value(one, text, options);
+  for (const auto& [stated, value] : kept) {
+    if (stated->belongs(options)) assign_value(*stated, value, options);
+  }
 }
 
 bool is_in_section(std::string_view path, std::string_view section) {
@@ -221,6 +271,8 @@ file has edition 1, whose defaults are those in the sections above. Edition 2 is
   and not the number.
 - A federation's plan gets the values when it is submitted, so stewards see them. It gets only keys
   that a plan may set, and thus none of `hosts`.
+- With edition 2, `data.path` or `data.label` without `data.kind` means a table. *For a table* means
+  that the library's learners train on one, without privacy or boards.
 - *Between hosts* means a run with `hosts.list`, other than a federated program, a split model, or
   nodes that only answer a coordinator's requests.
 
@@ -229,6 +281,10 @@ file has edition 1, whose defaults are those in the sections above. Edition 2 is
 )";
 
 }  // namespace
+
+bool assumes_table(const edition_options& edition) {
+  return edition.number >= 2;
+}
 
 key edition_key() {
   auto number = whole<unsigned>(1, latest_edition);
@@ -262,10 +318,10 @@ std::vector<std::string> apply_edition(swarm_options& options, swarm_use use) {
                             [&](const auto& section) { return is_in_section(one->path, section); });
     const bool is_unset = before == "auto" || std::ranges::count(withdrawn, one->path) > 0;
     if (is_in_struct && !is_unset) {
-      left_out.push_back(one->path + ": " + entry.value);
+      if (!entry.is_for_tables) left_out.push_back(one->path + ": " + entry.value);
       continue;
     }
-    assign_default(*one, entry.value, options);
+    assign_default(*one, entry.compute != nullptr ? entry.compute(options) : entry.value, options);
     edition.applied.push_back({one->path, std::move(before), one->write(options).value_or("")});
   }
   return left_out;
@@ -278,7 +334,9 @@ swarm_use use_of_swarm(const actors::plug_ins& own) {
           .own_links = own.has_links,
           .own_optimizer = own.population || own.strategies || own.learner,
           .own_defence = own.rules || own.attack || !own.stages.empty(),
-          .dimension = own.objective ? own.objective->dimension() : 0};
+          .dimension = own.objective ? own.objective->dimension() : 0,
+          .own_model = own.learned || own.make_learned,
+          .own_data = own.data || own.strategies};
 }
 
 void choose_default_optimizer(swarm_options& options, swarm_use use) {

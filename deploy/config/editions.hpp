@@ -15,6 +15,10 @@ inline constexpr const char* edition_path = "swarm.edition";
 
 key edition_key();
 
+/// Whether a file of this edition that names no `data.kind` has a table, if it has a path or a
+/// label.
+bool assumes_table(const edition_options& edition);
+
 /// What a program does with a swarm, where its options do not show that.
 struct swarm_use {
   bool searches = false;
@@ -24,6 +28,8 @@ struct swarm_use {
   bool own_optimizer = false;
   bool own_defence = false;   ///< A rule, an attack or a round stage.
   std::size_t dimension = 0;  ///< Of the program's own objective, if it has a box.
+  bool own_model = false;
+  bool own_data = false;  ///< Examples in memory, or members that hold their own.
 };
 
 /// Gives the edition's values to the keys that the user has not set, and withdraws those of an

@@ -121,6 +121,7 @@ class applier {
       if (auto wrong = s.what->read(s.given, s.folder, options_)) return error_of(s, *wrong);
       chosen_[s.what->path] = &s;
     }
+    assume_table(all);
     std::vector<const setting*> later;  // another key may make room for it
     for (const setting& s : all) {
       if (s.what->chooses()) continue;
@@ -159,6 +160,18 @@ class applier {
   }
 
  private:
+  /// An error in the edition is reported with the other values.
+  void assume_table(const std::vector<setting>& all) {
+    bool has_table_key = false;
+    for (const setting& s : all) {
+      if (s.what->path == edition_path)
+        static_cast<void>(s.what->read(s.given, s.folder, options_));
+      has_table_key = has_table_key || s.what->path == "data.path" || s.what->path == "data.label";
+    }
+    if (has_table_key && assumes_table(options_.edition) && !chosen_.contains("data.kind"))
+      options_.data = dataset::csv{};
+  }
+
   problem apply_value(const setting& s) {
     if (!s.what->belongs(options_)) {
       const auto by = chosen_.find(s.what->chooser);

@@ -6,10 +6,12 @@
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 #include "actors/core/reports/run_result.hpp"
 #include "optimizers/core/data/dataset.hpp"
 #include "optimizers/core/layers/parameter_block.hpp"
+#include "optimizers/datasets/columns/column_table.hpp"
 
 namespace starling {
 
@@ -98,6 +100,30 @@ std::shared_ptr<optimizers::dataset> to_dataset(const arma::Mat<Input>& inputs,
                                   std::to_string(classes - 1) + ")");
   }
   return data;
+}
+
+/// Copies examples into a table for `swarm::fit`, which scales and splits it as it would a file.
+/// NaN is missing. `names`: of the features; empty: x1, x2 and so on. The label is called y.
+/// Throws: invalid_argument for sizes that differ.
+template <class Input, class Target>
+dataset::csv to_table(const arma::Mat<Input>& inputs, const arma::Mat<Target>& targets,
+                      const std::vector<std::string>& names = {}) {
+  if (inputs.is_empty() || inputs.n_cols != targets.n_elem ||
+      (!names.empty() && names.size() != inputs.n_rows)) {
+    throw std::invalid_argument("the inputs are " + std::to_string(inputs.n_rows) + " × " +
+                                std::to_string(inputs.n_cols) + ", and there are " +
+                                std::to_string(targets.n_elem) + " targets and " +
+                                std::to_string(names.size()) +
+                                " names\nhint: give one column and one target for each example, "
+                                "and a name for each row or none");
+  }
+  auto columns = std::make_shared<std::vector<optimizers::memory_column>>();
+  for (std::size_t i = 0; i < inputs.n_rows; ++i) {
+    columns->push_back({names.empty() ? 'x' + std::to_string(i + 1) : names[i],
+                        {inputs.begin_row(i), inputs.end_row(i)}});
+  }
+  columns->push_back({"y", {targets.begin(), targets.end()}});
+  return {.path = "matrix", .label = "y", .in_memory = std::move(columns)};
 }
 
 /// A row for each round: its number, loss, accuracy and seconds.

@@ -24,8 +24,9 @@ void record_model(const swarm_options& options, const actors::plug_ins& own,
   report.inputs = optimizers::notes_on_data(data);
   modules().record_model(options, own, ready, host, report);
   if (!ready.learned || !data.train) return;
-  report.inputs[optimizers::reader_key] =
-      optimizers::reader_text(or_latest(optimizers::reader_of(options.data)));
+  report.inputs[optimizers::reader_key] = optimizers::reader_text(
+      data.schema ? reader_version::v3 : or_latest(optimizers::reader_of(options.data)));
+  report.table = data.table;
   const auto& train = *data.train;
   if (!own.learned && !own.make_learned) {
     report.inputs.merge(optimizers::notes_on_model(actors::model_options_of(options), train));

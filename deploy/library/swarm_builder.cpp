@@ -85,6 +85,7 @@ training swarm::fit(dataset::csv table) const {
   auto options = options_;
   options.own.erase("data");
   options.data = std::move(table);
+  std::erase(options.edition.stated_sections, "");  // a default of edition 1 is no choice here
   return make(std::move(options), own_);
 }
 
@@ -225,6 +226,7 @@ swarm_builder& swarm_builder::name(std::string value) & {
 }
 swarm_builder& swarm_builder::nodes(std::size_t count) & {
   options_.nodes = count;
+  options_.edition.stated_keys.emplace_back("swarm.nodes");
   return *this;
 }
 swarm_builder& swarm_builder::seed(std::uint64_t value) & {

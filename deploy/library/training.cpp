@@ -8,6 +8,7 @@ namespace starling {
 training& training::max_rounds(std::uint64_t rounds) & {
   options_.rounds.max = rounds;
   options_.edition.stated_keys.emplace_back("rounds.max");
+  options_.edition.stated_keys.emplace_back("rounds.max");
   return *this;
 }
 training& training::max_evaluations(std::uint64_t calls) & {
@@ -36,6 +37,7 @@ training& training::until_return(double mean_return) & {
 }
 training& training::patience(std::uint64_t rounds, double min_delta) & {
   options_.rounds.patience = rounds;
+  options_.edition.stated_keys.emplace_back("rounds.patience");
   options_.rounds.min_delta = min_delta;
   return *this;
 }

@@ -25,6 +25,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/model_record.hpp"
+#include "deploy/library/resume/stored_schema.hpp"
 #include "deploy/library/start_point.hpp"
 #include "deploy/library/state/checkpoint_writer_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
@@ -219,6 +220,7 @@ void whole_run::prepare_training(actors::plug_ins own) {
     adopt_reader(
         modules().reader_of_start(*wishes_.start_from, options_,
                                   wishes_.host ? std::filesystem::path(wishes_.host->data) : ""));
+    adopt_schema(modules().notes_of_model(*wishes_.start_from), "--start-from", options_, wishes_);
   }
   if (starts_from_model) modules().start_from_model(*wishes_.start_from, options_, own);
   if (wishes_.host && !wishes_.resume) {

@@ -24,6 +24,7 @@
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/reinforcement/reinforcement_figures.hpp"
 #include "deploy/report/search/best_point.hpp"
+#include "deploy/report/table_report.hpp"
 #include "deploy/report/tiles.hpp"
 
 namespace starling::deploy {
@@ -87,9 +88,11 @@ std::string header(const report_input& input) {
   const run_result& r = input.result;
   std::string reason(to_string(r.stopped_by));
   std::replace(reason.begin(), reason.end(), '_', ' ');
-  std::string out = "<header><p class=\"over\">Starling swarm run</p><h1>" +
-                    escaped(r.name.empty() ? "swarm" : printable(r.name)) + " <span class=\"badge" +
-                    (r.succeeded() ? "" : " failed") + "\">" + reason + "</span></h1>";
+  std::string out =
+      "<header><p class=\"over\">Starling swarm run</p><h1>" +
+      escaped(r.name.empty() ? "swarm" : printable(r.name)) + " <span class=\"badge" +
+      (r.succeeded() && (input.diagnosis.empty() || input.has_earlier_layout) ? "" : " failed") +
+      "\">" + reason + "</span></h1>";
   if (r.guarantee_lost_in > 0) {
     out += "<p class=\"detail\">More members lied than the rule withstands, from round " +
            std::to_string(r.guarantee_lost_in) + " on: nothing is proven about this model.</p>";
@@ -261,7 +264,7 @@ std::string html_report(const report_input& input, std::span<const report_input>
                            : figures_of(input) + refusals_figure(r) + peers_of(r) +
                                  audit_figure(r, !input.has_earlier_layout) +
                                  topology_figure(input) + bytes_figure(r) + durations_of(input);
-  return page_around(input, header(input) + "\n" + point + tiles(input) +
+  return page_around(input, header(input) + "\n" + table_figure(input) + point + tiles(input) +
                                 "\n<div class=\"plots\">\n" + compared(input, others) + figures +
                                 "\n</div>\n" + configuration_block(shown_configuration(input)) +
                                 "\n" + footer(input));

@@ -12,6 +12,7 @@
 #include "deploy/report/rounds_csv.hpp"
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/search/search_json.hpp"
+#include "deploy/report/table_report.hpp"
 #include "deploy/report/verify_run.hpp"
 #include "messages/security/files/encrypted_input.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
@@ -87,7 +88,7 @@ write_result write_whole(const fs::path& path, std::string_view content) {
 }
 
 void for_each_run_file(const report_input& input, const run_file_visitor& visit) {
-  visit("run.json", to_json(input.result, input.diagnosis));
+  visit("run.json", run_json(input));
   if (!input.result.model.empty() && !is_point(input.result) &&
       !input.beside_model.contains("model.safetensors")) {
     visit_model(input, visit);
@@ -162,6 +163,7 @@ messages::result<report_input, std::string> read_run_directory(const fs::path& d
                    " has the results of a federated program; their page is report.html there"};
   }
   out.result = std::move(*result);
+  out.table = table_in_run_json(*run);
   auto configuration = read_if_present(directory / "swarm.yaml");
   if (!configuration) return failure{configuration.error()};
   auto topology = read_if_present(directory / "topology.json");

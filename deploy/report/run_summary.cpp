@@ -17,6 +17,7 @@
 #include "deploy/report/members/record_json.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/search/best_point.hpp"
+#include "deploy/report/table_report.hpp"
 
 namespace starling::deploy {
 
@@ -218,6 +219,9 @@ std::string quality_lines(const run_result& result, bool particles) {
     out += summary_line("accuracy", summary_text(measure::fraction, result.accuracy) +
                                         (particles ? "" : beside_accuracy(result)));
   }
+  if (result.held_out && !particles && result.held_out->examples > 0 &&
+      result.metrics.contains("validation_loss"))
+    out += summary_line("test rows", beside_trivial_model(*result.held_out));
   if (const auto own = positive_class_summary(result); !own.empty())
     out += summary_line("class", own);
   for (const auto& [name, value] : result.metrics) {

@@ -12,11 +12,11 @@
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
 #include "optimizers/datasets/schema/own_examples.hpp"
-#include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/text/sentences.hpp"
 #include "optimizers/datasets/text/text_file.hpp"
 #include "optimizers/datasets/text/tokenizer_export.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
+#include "optimizers/datasets/typed/site_tables.hpp"
 #include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
@@ -28,7 +28,7 @@ struct loader {
 
   auto operator()(const starling::dataset::digits& o) const { return load_digits(o, seed); }
   auto operator()(const starling::dataset::idx& o) const { return load_idx(o); }
-  auto operator()(const starling::dataset::csv& o) const { return load_csv(o, seed); }
+  auto operator()(const starling::dataset::csv& o) const { return load_table(o, seed); }
   auto operator()(const starling::dataset::npy& o) const { return load_npy(o, seed); }
   auto operator()(const starling::dataset::npz& o) const { return load_npz(o, seed); }
   auto operator()(const starling::dataset::pictures& o) const { return load_pictures(o, seed); }

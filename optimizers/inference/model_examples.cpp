@@ -300,8 +300,9 @@ result<model_examples, std::string> read_examples(const trained_model& model,
   if (!read) return failure{to_string(read.error())};
   if (kind != file_kind::table || model.reads_sentences) as_learned(model, splits, *read);
   remark_on_target_unit(model, from, *factors, read->remarks);
-  read->held_out = find_held_out_rows(splits, read->examples);
-  if (!model.table_format.where.empty() && from.written.where.empty() && !read->held_out) {
+  const auto of_run = find_held_out_rows(splits, read->examples);
+  if (of_run) read->held_out = of_run;
+  if (!model.table_format.where.empty() && from.written.where.empty() && !of_run) {
     read->remarks.push_back("all rows are used, but the model was trained only where " +
                             model.table_format.where);
   }

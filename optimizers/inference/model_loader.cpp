@@ -444,7 +444,7 @@ std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
   schema.scaling = data.scaling;
   const auto folder = std::filesystem::path(name).parent_path();
   name += ": ";
-  if (!schema.inputs.empty() && has_other_split(folder, data)) {
+  if (!schema.inputs.empty() && !(schema.typed && data.schema) && has_other_split(folder, data)) {
     warnings.push_back(
         name +
         "its run had other rows, or held out others; rows that it was trained on may "

@@ -89,6 +89,7 @@ result<model_examples, data_error> read_number_rows(std::string bytes, const tra
   if (!read) return failure{read.error()};
   model_examples out{
       std::move(read->examples), std::move(read->label), {}, std::move(read->remarks)};
+  if (!read->test_rows.empty()) out.held_out = {"", std::move(read->test_rows), true};
   if (const auto& empty = read->empty_rows; !empty.empty()) {
     out.warnings.push_back(messages::grouped(empty.size()) +
                            (empty.size() == 1 ? " row has no input at all, row "

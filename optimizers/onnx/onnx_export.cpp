@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "messages/text/printable.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/model_files/own_model.hpp"
 #include "optimizers/core/models/mlp.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
@@ -82,6 +83,7 @@ model_metadata onnx_notes(const trained_model& model, bool text,
   if (!schema.classes.empty() && !text) notes["classes"] = as_json(schema.classes);
   if (!schema.cell_units.empty()) notes["cell_units"] = as_json(schema.cell_units);
   if (!schema.label.empty()) notes["target"] = schema.label;
+  if (schema.typed) notes[schema_key] = to_json(*schema.typed);
   if (const auto missing = missing_values(model); !missing.empty()) {
     notes["input_missing"] = as_json(missing);
   }

@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/onnx/backend/onnx_model.hpp"
@@ -194,6 +195,18 @@ std::vector<std::string> classifier_labels(const onnx_file& file) {
   return {};
 }
 
+/// The graph scales by itself. `factors`: by input, what undoes its unit factors; empty: nothing.
+std::shared_ptr<const typed_schema> without_scaling(typed_schema schema,
+                                                    const std::vector<float>& factors) {
+  std::size_t input = 0;
+  for (auto& column : schema.columns) {
+    column.offset = 0;
+    column.factor = column.width() == 0 || factors.empty() ? 1 : factors[input];
+    input += column.width();
+  }
+  return std::make_shared<const typed_schema>(std::move(schema));
+}
+
 /// Takes the preprocessing that `starling export` has recorded. Tables are converted with the
 /// factors of their own site, so the scaling undoes those that the graph applies.
 void take_exported_notes(const model_metadata& metadata, trained_model& out) {
@@ -212,13 +225,15 @@ void take_exported_notes(const model_metadata& metadata, trained_model& out) {
     out.threshold = notes->threshold;
   }
   const auto factors = nlohmann::json::parse(graph_factors->second, nullptr, false);
-  if (factors.is_array() && factors.empty()) return;
   const auto positive = [](const nlohmann::json& x) { return x.is_number() && x > 0; };
-  if (factors.size() != features || !std::all_of(factors.begin(), factors.end(), positive)) {
+  if (!factors.is_array() || (!factors.empty() && factors.size() != features) ||
+      !std::all_of(factors.begin(), factors.end(), positive)) {
     throw std::runtime_error("its metadata 'graph_factors' must be a factor for each input");
   }
-  out.schema.scaling.offset.resize(features);
+  out.schema.scaling.offset.resize(factors.size());
   for (const auto& factor : factors) out.schema.scaling.factor.push_back(1 / factor.get<float>());
+  if (notes->schema.typed)
+    out.schema.typed = without_scaling(*notes->schema.typed, out.schema.scaling.factor);
 }
 
 }  // namespace

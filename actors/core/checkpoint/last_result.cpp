@@ -1,10 +1,26 @@
 #include "actors/core/checkpoint/last_result.hpp"
 
+#include <limits>
 #include "actors/core/checkpoint/resume.hpp"
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 
 namespace starling::actors {
+
+void take_test_figures(const plan& run, run_result& result) {
+  if (!run.evaluate_on_test) return;
+  const auto judged = run.evaluate_on_test(result.model);
+  result.metrics["validation_loss"] = result.loss;
+  result.loss = judged.loss;
+  result.accuracy = judged.accuracy;
+  // The nodes' own models were measured only on validation examples.
+  result.accuracy_min =
+      has_one_model(run) ? judged.accuracy : std::numeric_limits<double>::quiet_NaN();
+  result.examples = run.test_examples;
+  if (!result.model_scope.empty())
+    result.model_scope +=
+        "; those of rounds are of validation rows, and the final ones of test rows";
+}
 
 std::optional<run_result> result_in_checkpoint(const plan& run) {
   if (!run.resumed || !run.resumed->notes.contains(result_wanted_note)) return std::nullopt;
@@ -29,6 +45,7 @@ std::optional<run_result> result_in_checkpoint(const plan& run) {
   result.accuracy_min = last.accuracy_min;
   result.metrics = last.metrics;
   result.model = last.model;
+  take_test_figures(run, result);
   messages::content_hash hash;
   hash.add(result.model.bytes());
   result.model_hash = hash.hex();

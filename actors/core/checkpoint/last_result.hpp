@@ -7,6 +7,9 @@
 
 namespace starling::actors {
 
+/// Where validation examples have judged the rounds, gives the result the figures of the test set.
+void take_test_figures(const plan& run, run_result& result);
+
 /// A note that the reader of a checkpoint of the last round adds if only the result is wanted.
 inline constexpr const char* result_wanted_note = "result_wanted";
 

@@ -2,8 +2,16 @@
 
 #include "actors/core/plan/plug_ins.hpp"
 #include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 
 namespace starling::actors {
+
+void note_schema(plan& run, const optimizers::data_split& data) {
+  if (!data.schema) return;
+  optimizers::set_reader(run.options.data, reader_version::v3);
+  auto& json = run.checkpoint_notes[optimizers::schema_key] = to_json(*data.schema);
+  run.schema_hash = optimizers::schema_hash(json);
+}
 
 void note_reader(const plan& run, checkpoint& into) {
   const auto& data = run.options.data;

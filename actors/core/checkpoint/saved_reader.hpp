@@ -1,8 +1,12 @@
 #pragma once
 
 #include "actors/core/plan/plan.hpp"
+#include "optimizers/core/data/dataset.hpp"
 
 namespace starling::actors {
+
+/// Where reader 3 has read the data, records that and the schema for checkpoints and the result.
+void note_schema(plan& run, const optimizers::data_split& data);
 
 /// Records the run's table reader, if its data are a table.
 void note_reader(const plan& run, checkpoint& into);

@@ -233,6 +233,13 @@ void reject_federated_methods(rejection_rows& rows) {
   exclude(rows, agents, {no_library_learner}, "it is part of the library's own training");
   for (const feature& setting : {personal, alone})
     exclude(rows, setting, {other_training}, "it needs native learners, or clients' own models");
+  exclude(rows,
+          {"data.validation_fraction",
+           [](facts f) {
+             const auto* table = std::get_if<dataset::csv>(&f.options.data);
+             return table != nullptr && table->validation_fraction > 0;
+           }},
+          {personal, ditto}, "each node's own model is judged by its test rows");
   rows.push_back({sharded,
                   {"strategy.local_steps above 1", [](facts f) { return f.work.local_steps != 1; }},
                   "the moments follow each step",

@@ -100,6 +100,10 @@ std::optional<agreement_message> decode_agreement(std::span<const std::uint8_t> 
   return *std::move(message);
 }
 
+std::string schema_clause(const std::string& hash) {
+  return "; table schema " + hash;
+}
+
 std::string record_bytes(const agreed_record& record) {
   std::string bytes(messages::encoded_size(record), '\0');
   static_cast<void>(messages::encode(record, std::as_writable_bytes(std::span(bytes))));

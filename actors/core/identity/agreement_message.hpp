@@ -102,6 +102,8 @@ std::optional<agreement_message> decode_agreement(std::span<const std::uint8_t> 
 std::string sign_record(const agreed_record& record, const messages::signing_pair& key);
 /// The peer id of the signer; empty where `signature` is none of this record.
 std::string signer_of_record(const agreed_record& record, std::string_view signature);
+/// What the protections of a record say of the typed schema with this hash.
+std::string schema_clause(const std::string& hash);
 /// Orders records, and tells them apart.
 std::string record_bytes(const agreed_record& record);
 

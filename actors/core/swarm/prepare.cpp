@@ -375,9 +375,10 @@ prepared prepare(swarm_options options, plug_ins own) {
                         "noise would make the variances of batch normalisation negative: use group "
                         "or layer normalisation");
   }
+  const auto judged = out.data.validation ? out.data.validation : out.data.test;
   if (own.metrics) {
     run.metrics = [metrics = own.metrics, of_policy = run.metrics, learned = out.learned,
-                   held_out = out.data.test](const messages::tensor& model) {
+                   held_out = judged](const messages::tensor& model) {
       auto all = of_policy ? of_policy(model) : std::map<std::string, double>();
       all.merge(metrics({model, learned.get(), held_out.get()}));
       return all;
@@ -392,7 +393,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   run.live.population = std::make_shared<population_schedule>(run.options.population);
   modules().before_adversaries(run);
   add_adversaries(run, own);
-  if (out.data.test) run.held_out_examples = out.data.test->size();
+  if (judged) run.held_out_examples = judged->size();
   run.starts_trained = own.start_notes.has_value();
   run.resumed = std::move(own.resumed);
   if (out.data.train) record_data(run, *out.data.train);

@@ -6,6 +6,7 @@
 
 #include "actors/core/adversary/late_poisoner.hpp"
 #include "actors/core/checkpoint/held_out_record.hpp"
+#include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/federated.hpp"
@@ -99,7 +100,8 @@ optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) tr
   }
   const auto* table = std::get_if<starling::dataset::csv>(&o.data);
   auto tables = tables_of_hosts(o);
-  if (tables.empty() && table != nullptr) tables = optimizers::member_tables(table->path, o.nodes);
+  if (tables.empty() && table != nullptr && !table->in_memory)
+    tables = optimizers::member_tables(table->path, o.nodes);
   const auto& load_sites = optimizers::modules().load_sites;
   auto loaded = o.privacy.enabled() ? modules().load_private_data(o, tables)
                 : tables.empty()
@@ -227,6 +229,7 @@ void add_learners(prepared& out, const plug_ins& own) {
   auto& run = out.run;
   const auto& o = run.options;
   out.data = load_data(o, own);
+  note_schema(run, out.data);
   keep_held_out_rows(run, out.data, own.resumed.get());
   split_off_validation(out);
   out.learned = model_for(o, own, out.data);
@@ -260,7 +263,13 @@ void add_learners(prepared& out, const plug_ins& own) {
   if (o.privacy.protects_rows())
     learner = modules().with_row_privacy(out, *learned, *how, std::move(learner));
   add_validation(out);
-  run.evaluate = optimizers::test_evaluator(out.learned, data.test, o.evaluation.samples);
+  const auto judged = data.validation ? data.validation : data.test;
+  run.evaluate = optimizers::test_evaluator(out.learned, judged, o.evaluation.samples);
+  if (data.validation && data.test) {
+    run.evaluate_on_test = optimizers::test_evaluator(out.learned, data.test, o.evaluation.samples);
+    run.test_examples =
+        std::min(data.test->size(), o.evaluation.samples > 0 ? o.evaluation.samples : SIZE_MAX);
+  }
   run.examine = [learned = out.learned, test = data.test, scaled = data.target,
                  members = data.members, threshold = data.threshold,
                  most = o.evaluation.samples](const messages::tensor& model) {
@@ -268,7 +277,7 @@ void add_learners(prepared& out, const plug_ins& own) {
   };
 
   const auto taint = poisoner(out, own, data);
-  const auto make = [=, train = data.train, test = data.test, seed = o.seed,
+  const auto make = [=, train = data.train, test = judged, seed = o.seed,
                      test_max = o.evaluation.samples, threads = run.learning_threads,
                      device = own.device](node_id id, bool poisoned) {
     optimizers::shard examples{train, (*shares)[id.value]};

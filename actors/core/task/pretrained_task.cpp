@@ -3,6 +3,8 @@
 #include <utility>
 #include <variant>
 
+#include "actors/core/plan/rule_schedule.hpp"
+#include "aggregation/catalogue/rules.hpp"
 #include "optimizers/registry.hpp"
 
 namespace starling::actors {
@@ -14,11 +16,18 @@ model::options model_options_of(const swarm_options& o) {
   return *std::move(resolved);
 }
 
+std::size_t doubted_claims(const swarm_options& o) {
+  const auto named = in_force(o.aggregation);
+  return named ? named->claims_doubted(o.nodes)
+               : aggregation::byzantine_max(o.aggregation, o.nodes);
+}
+
 dataset::options data_options_of(const swarm_options& o) {
   model_options_of(o);  // another architecture is the first thing to report
   auto data = std::holds_alternative<model::pretrained>(o.model)
                   ? optimizers::modules().with_model_tokenizer(o.data, o.model)
                   : o.data;
+  if (auto* table = std::get_if<dataset::csv>(&data)) table->liars = doubted_claims(o);
   const auto* text = std::get_if<dataset::text>(&data);
   if (text == nullptr || text->tokenizer.empty()) return data;
   if (text->vocabulary != dataset::text().vocabulary) {

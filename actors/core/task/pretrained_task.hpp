@@ -7,6 +7,9 @@
 
 namespace starling::actors {
 
+/// How many sites may lie about their data without harm.
+std::size_t doubted_claims(const swarm_options& o);
+
 /// Returns `o.model`, with a pretrained one as the network that it is.
 model::options model_options_of(const swarm_options& o);
 

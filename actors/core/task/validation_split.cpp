@@ -7,6 +7,8 @@ namespace starling::actors {
 
 void split_off_validation(prepared& out) {
   const auto& o = out.run.options;
+  out.validation = out.data.validation;
+  if (out.validation) return;
   const auto all = out.data.test;
   if (o.aggregation.by_loss.drop == 0 || !all || all->size() == 0) return;
   if (o.evaluation.samples > 0 && o.evaluation.samples < all->size()) return;

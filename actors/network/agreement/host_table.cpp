@@ -40,6 +40,7 @@ std::string protections_of(const plan& run) {
     if (text.size() < 500) text += ", then " + rule_text(run, change.round);
   }
   if (run.buckets) text += "; secure aggregation";
+  if (!run.schema_hash.empty()) text += schema_clause(run.schema_hash);
   if (!privacy.enabled() || privacy.danger_seeded_noise) return text;
   return text + "; differential privacy for each " + (privacy.protects_rows() ? "row" : "member") +
          " at delta " + optimizers::exact_text(privacy.delta);

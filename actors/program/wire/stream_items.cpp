@@ -64,7 +64,7 @@ std::optional<stream_item> decode_item(std::span<const std::byte> bytes) {
   const auto reader = [&] {
     const auto longer = decoded_or_none<numbered_item_with_reader>(bytes, limits);
     const auto told = longer ? reader_version{longer->second.reader} : reader_version::unspecified;
-    return told <= latest_reader ? told : reader_version::unspecified;
+    return told <= reader_version::v3 ? told : reader_version::unspecified;
   };
   if (auto* ready = std::get_if<ready_item>(&*item)) ready->reader = reader();
   if (auto* begin = std::get_if<begin_item>(&*item)) begin->reader = reader();

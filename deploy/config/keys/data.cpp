@@ -102,10 +102,32 @@ void add_table(std::vector<key>& all) {
   all.push_back(held_key({"data.reader", set_by::request, hold::free, scope::programs_too},
                          one_of<reader_version>({{"auto", reader_version::unspecified},
                                                  {"1", reader_version::v1},
-                                                 {"2", reader_version::v2}}),
+                                                 {"2", reader_version::v2},
+                                                 {"3", reader_version::v3}}),
                          "The version of the rules by which a table is read: 1 up to release "
-                         "0.3.0, then 2. A model or checkpoint that records its reader keeps it.",
+                         "0.3.0, then 2, and 3 with a typed schema. "
+                         "`auto` is 2, unless the table or another key needs 3. A model or "
+                         "checkpoint that records its reader keeps it.",
                          member, [](auto& d) -> decltype(&d.reader) { return &d.reader; }));
+}
+
+void add_table_split(std::vector<key>& all) {
+  constexpr auto member = &swarm_options::data;
+  all.push_back(held_key(
+      {"data.group", set_by::anybody, hold::on_resume, scope::training}, text(256, true),
+      "The column whose rows are held out together, such as a patient's number. If empty, reader 3 "
+      "takes one that is named like an identifier and repeats.",
+      member, [](auto& d) -> decltype(&d.group) { return &d.group; }));
+  all.push_back(held_key(
+      {"data.validation_fraction", set_by::anybody, hold::on_resume, scope::training},
+      real<double>({0, 1, false, true}),
+      "The fraction of a table's rows that judges the rounds and stops the run. The test set then "
+      "gives only the final figures.",
+      member, [](auto& d) -> decltype(&d.validation_fraction) { return &d.validation_fraction; }));
+  all.push_back(
+      held_key({"data.detect_regression", set_by::anybody, hold::on_resume, scope::training},
+               flag(), "Treat a label with more than ten different numbers as a quantity.", member,
+               [](auto& d) -> decltype(&d.detect_regression) { return &d.detect_regression; }));
 }
 
 void add_dictionary(std::vector<key>& all) {
@@ -201,6 +223,7 @@ void add_data(std::vector<key>& all) {
                member, [](auto& d) -> decltype(&d.scale) { return &d.scale; }));
   add_table(all);
   add_dictionary(all);
+  add_table_split(all);
 }
 
 void add_partition(std::vector<key>& all) {

@@ -182,6 +182,10 @@ void add_work(std::vector<key>& all) {
                          whole<std::size_t>(1, count_max), "The batch size: examples per step.",
                          member, [](auto& s) -> decltype(&s.work.batch) { return &s.work.batch; }));
   all.push_back(held_key(
+      {"strategy.scale_batch", set_by::anybody, hold::on_resume, scope::training}, flag(),
+      "Raise the batch size to a 64th of the node's examples, and at most to 1,024.", member,
+      [](auto& s) -> decltype(&s.work.batch_follows_rows) { return &s.work.batch_follows_rows; }));
+  all.push_back(held_key(
       {"strategy.local_steps", set_by::anybody, hold::on_resume, scope::training},
       whole<std::size_t>(1, count_max),
       "The number of local steps per round; in reinforcement learning, environment steps.", member,

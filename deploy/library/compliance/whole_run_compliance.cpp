@@ -5,6 +5,7 @@
 #include "deploy/library/whole_run.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/run_json.hpp"
+#include "deploy/report/table_report.hpp"
 
 namespace starling::deploy {
 
@@ -31,7 +32,7 @@ void whole_run::announce_compliance() {
 }
 
 messages::result<std::filesystem::path, std::string> whole_run::write_json() const {
-  const auto json = to_json(input_.result, input_.diagnosis);
+  const auto json = run_json(input_);
   return write_whole(json_file_, key_ ? key_->seal(json) : json);
 }
 

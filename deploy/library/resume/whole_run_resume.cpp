@@ -10,6 +10,7 @@
 #include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
 #include "actors/core/identity/run_identity.hpp"
+#include "deploy/library/resume/stored_schema.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
@@ -210,6 +211,7 @@ void whole_run::continue_from(actors::checkpoint saved, const data_names& record
     saved.notes[actors::result_wanted_note] = "true";
   own.resumed = std::make_shared<const actors::checkpoint>(std::move(saved));
   adopt_reader(actors::saved_reader(*own.resumed, options_.program.enabled() || own.program));
+  adopt_schema(own.resumed->notes, "--resume", options_, wishes_);
 }
 
 std::string whole_run::compare_inputs(const actors::checkpoint& saved) const {

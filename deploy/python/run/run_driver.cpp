@@ -26,6 +26,7 @@
 #include "deploy/python/run/run_thread_driver.hpp"
 #include "deploy/report/memory_report.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
+#include "optimizers/datasets/columns/column_table.hpp"
 
 namespace starling::python {
 
@@ -179,6 +180,20 @@ void set_up(training& t, const object& options, const std::shared_ptr<trouble>& 
   });
 }
 
+/// Copies (name, cells) pairs, whose cells are a list of texts or an array of numbers.
+std::shared_ptr<const std::vector<optimizers::memory_column>> columns_of(const object& table) {
+  auto columns = std::make_shared<std::vector<optimizers::memory_column>>();
+  for (const auto& column : table.as_vector()) {
+    auto& own = columns->emplace_back(optimizers::memory_column{column[0].as_text()});
+    if (!PyList_Check(column[1].get())) {
+      own.numbers = numbers_of(column[1]);
+      continue;
+    }
+    for (const auto& cell : column[1].as_vector()) own.texts.push_back(cell.as_text());
+  }
+  return columns;
+}
+
 /// The arguments (text, file, options) of `run` and `describe`.
 struct run_arguments {
   explicit run_arguments(const object& arguments)
@@ -209,6 +224,8 @@ object run(const object& arguments) {
   const auto told = std::make_shared<trouble>();
   try {
     auto options = given.file.options;
+    if (given.options.has("table"))
+      std::get<dataset::csv>(options.data).in_memory = columns_of(given.options.at("table"));
     auto own = plug_ins_of(given.options, told);
     if (given.options.has("default_optimizer"))
       deploy::choose_default_optimizer(options, deploy::use_of_swarm(own));

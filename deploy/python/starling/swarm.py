@@ -14,6 +14,7 @@ from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_bounds, 
 from starling._members.run import Run, Warner
 from starling._search.search import Search
 from starling.client import Array, Config, NumPyClient, Parameters
+from starling.programs._tables import is_path, native_table
 from starling.result import Result
 from starling.running import RunningSwarm
 
@@ -38,6 +39,7 @@ _MINIMISE = ("objective", "low", "high", "batched", "rounds", "on_round", "threa
              "signing_key", "events", "background_checkpoints", "host", *HOST_KEYWORDS)
 _SEARCH = ("objective", "variables", *_MINIMISE[3:])
 _LEARN = ("environment", *(name for name in _TRAIN if name != "client"))
+_FIT = ("table", "label", *_LEARN[1:])
 _JOIN = ("client", *RUN_KEYWORDS, *(name for name in HOST_KEYWORDS if name != "key"))
 
 
@@ -177,6 +179,36 @@ class Swarm:
         reject_unknown("start", options, _TRAIN, dict.fromkeys(_SWARM, "Swarm"))
         checked = read_options(options, client is not None)
         return RunningSwarm(Run(self._text(rounds), self._file or "", checked, self._rule), client)
+
+    def fit(self, table: Any, label: str = "", *, rounds: int | None = None,
+            **options: Any) -> Result:
+        """Learns one column of a table from the others.
+
+        The table is typed, scaled and split as a file would be. With `edition=2`, Starling also
+        chooses the model, the optimizer and the length of the run.
+
+        Args:
+            table: A DataFrame, a dict of columns, or the path of a table or a folder of tables.
+            label: The column to predict. Default: as for `data.label`.
+            rounds: Overrides `rounds.max`.
+            **options: The keywords of `train`, except those for clients. `report` saves the
+                model, for `starling.load`.
+
+        Returns:
+            The model, its figures on the test rows, and a `diagnosis` if it is poor.
+
+        Raises:
+            TypeError: A keyword is unknown, or the table has the wrong form.
+            ValueError: A setting or a column is wrong.
+            RunFailed: The run ended before its work was done.
+        """
+        reject_unknown("fit", options, _FIT, dict.fromkeys(_SWARM, "Swarm"))
+        checked = read_options(options, False)
+        data = {"kind": "csv", "path": table, **({"label": str(label)} if label != "" else {})}
+        if not is_path(table):
+            data["path"], checked.native["table"], _ = native_table("table", table, None)
+        text = self._text(rounds, {"data": data})
+        return Run(text, self._file or "", checked, self._rule).execute(None)
 
     def learn(self, environment: str | Callable[..., Any] | None = None, *,
               rounds: int | None = None, **options: Any) -> Result:

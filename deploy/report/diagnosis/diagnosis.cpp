@@ -4,6 +4,8 @@
 #include <cmath>
 #include <functional>
 #include <iterator>
+#include <numeric>
+#include <span>
 #include <utility>
 #include <variant>
 
@@ -190,6 +192,42 @@ bool has_numeric_label(const optimizers::dataset& examples, const swarm_options&
          std::ranges::all_of(examples.class_names, is_number);
 }
 
+guessing guessing_of_quantity(const optimizers::data_split& data, const swarm_options& options) {
+  const auto asked = options.evaluation.samples;
+  const auto targets = std::span(data.test->targets)
+                           .first(std::min(asked > 0 ? asked : SIZE_MAX, data.test->size()));
+  const auto& trained = data.train->targets;
+  guessing out{.examples = targets.size()};
+  out.is_one_site = std::ranges::any_of(
+      data.members, [](const auto& site) { return site.train + site.test == 0; });
+  // A standardised target has the mean 0 over all sites.
+  const bool is_centred = out.is_one_site && data.target.offset != 0;
+  const double mean = is_centred || trained.empty()
+                          ? 0
+                          : std::accumulate(trained.begin(), trained.end(), 0.0) /
+                                static_cast<double>(trained.size());
+  double squares = 0;
+  for (const float y : targets) squares += (y - mean) * (y - mean);
+  out.loss_of_mean = squares / (2 * static_cast<double>(targets.size()));
+  return out;
+}
+
+diagnosis diagnose_quantity(const run_result& result, const swarm_options& options,
+                            const guessing& blind, const std::string& rate) {
+  constexpr std::uint64_t examples_min = 5;
+  if (!result.succeeded() || !result.held_out || blind.examples < examples_min ||
+      !(blind.loss_of_mean > 0) || !(result.loss >= blind.loss_of_mean))
+    return {};
+  const double ratio = std::sqrt(result.loss / blind.loss_of_mean);
+  if (ratio > 1.1) {
+    return {"the model is worse than always predicting the mean: its error is " + fixed(ratio, 1) +
+                " times as large" + (blind.is_one_site ? " on this host's rows" : ""),
+            calmer(options, rate)};
+  }
+  return {"the model learned nothing: it is no better than always predicting the mean",
+          {"look whether the labels belong to the inputs", "try another " + rate}};
+}
+
 /// The settings that trade accuracy for the recall of a class, as advice to change them.
 std::vector<std::string> class_preferences(const held_out_figures& f,
                                            const swarm_options& options) {
@@ -235,6 +273,8 @@ std::string to_string(const diagnosis& what) {
 }
 
 guessing guessing_of(const optimizers::data_split& data, const swarm_options& options) {
+  if (data.train && data.test && data.test->classes == 0 && data.test->size() > 0)
+    return guessing_of_quantity(data, options);
   if (!data.test || data.test->classes < 2 || data.test->size() == 0) return {};
   std::vector<std::uint64_t> counts(data.test->classes);
   // The accuracy on a text is over all of its tokens, not only those that end a piece.
@@ -281,6 +321,7 @@ diagnosis diagnose(const run_result& result, const swarm_options& options, const
   if (result.reinforcement) return diagnose_policy(result, options, rate);
   const auto losses = losses_of(result);
   if (auto wrong = grown(result, options, losses, rate); wrong.found()) return wrong;
+  if (blind.classes == 0) return diagnose_quantity(result, options, blind, rate);
   if (!result.succeeded() || blind.classes < 2 || std::isnan(result.accuracy)) return {};
   if (const auto& figures = result.held_out) {
     if (auto missed = diagnose_imbalance(*figures, options); missed.found()) return missed;

@@ -34,6 +34,8 @@ struct guessing {
   bool is_one_site = false;  ///< Other hosts hold out other examples, perhaps of other classes.
   bool trains_on_several = false;  ///< The training examples have more than one class.
   bool numeric_label = false;      ///< A table has many classes, and their names are all numbers.
+  /// Of a regression: the loss of always predicting the training mean. NaN: unknown.
+  double loss_of_mean = std::numeric_limits<double>::quiet_NaN();
 };
 
 guessing guessing_of(const optimizers::data_split& data, const swarm_options& options);

@@ -8,6 +8,8 @@
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/json_values.hpp"
 #include "deploy/report/members/record_json.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
 
 namespace starling::deploy {
 
@@ -33,6 +35,19 @@ std::optional<run_result> recorded_result(const std::filesystem::path& directory
     object_reader(*agreed, "", complaint).read("hash", result.model_hash);
   in.read("stopped_by", result.detail);
   return result;
+}
+
+/// Empty unless the folder's model can be read, and has a typed schema.
+std::string schema_hash_in(const std::filesystem::path& directory, const run_key& key) {
+  constexpr std::size_t model_bytes_max = 256U << 20U;
+  auto bytes = actors::read_bounded(directory / "model.safetensors", model_bytes_max);
+  if (!bytes) return {};
+  if (key) {
+    if (auto opened = key->open(*bytes)) *bytes = *std::move(opened);
+  }
+  const auto model = optimizers::from_safetensors(*bytes);
+  if (!model || !model->metadata.contains(optimizers::schema_key)) return {};
+  return optimizers::schema_hash(model->metadata.at(optimizers::schema_key));
 }
 
 void dispute(run_verification& found, const std::string& detail) {
@@ -76,6 +91,9 @@ void check_result_record(const std::filesystem::path& directory, const run_trust
   if (own->agreed && is_signed) {
     found.run_id = printable(record.run_id);
     check_record_signatures(*own->agreed, found);
+    if (const auto hash = schema_hash_in(directory, trust.key);
+        !hash.empty() && record.protections.find(actors::schema_clause(hash)) == std::string::npos)
+      dispute(found, "the saved model has another table schema than the result record");
     if (record.model_hash.empty()) {
       found.notes.emplace_back("the hosts' models differ by design");
       return;

@@ -50,12 +50,13 @@ std::string reader_text(reader_version version) {
 }
 
 messages::result<reader_version, std::string> parse_reader(std::string_view text) {
-  for (const auto one : {reader_version::unspecified, reader_version::v1, reader_version::v2}) {
+  for (const auto one :
+       {reader_version::unspecified, reader_version::v1, reader_version::v2, reader_version::v3}) {
     if (text == reader_text(one)) return one;
   }
   return messages::failure{"unknown table reader '" +
                            messages::printable(std::string(text.substr(0, 20))) +
-                           "' (accepted: 1, 2); a later one needs a later release of Starling"};
+                           "' (accepted: 1, 2, 3); a later one needs a later release of Starling"};
 }
 
 reader_version reader_of(const starling::dataset::options& data) {

@@ -16,7 +16,7 @@ namespace starling::optimizers {
 /// The key in a model's metadata, in results, and in the notes of a checkpoint or a program.
 inline constexpr const char* reader_key = "table_reader";
 
-/// "auto", "1" or "2".
+/// "auto", "1", "2" or "3".
 std::string reader_text(reader_version version);
 /// Errors: one sentence, for any other text.
 messages::result<reader_version, std::string> parse_reader(std::string_view text);

@@ -18,6 +18,12 @@ std::size_t first_of(const dataset* test, std::size_t examples_max) {
   return examples_max == 0 ? test->size() : std::min(examples_max, test->size());
 }
 
+std::size_t batch_for(const starling::strategy::local_work& work, std::size_t examples) {
+  constexpr std::size_t batches_per_epoch = 64, batch_max = 1'024;
+  return std::max(work.batch,
+                  work.batch_follows_rows ? std::min(examples / batches_per_epoch, batch_max) : 0);
+}
+
 evaluation judge(const model& learned, const dataset* test, std::size_t examples,
                  const messages::tensor& parameters) {
   constexpr double nothing = std::numeric_limits<double>::quiet_NaN();
@@ -39,7 +45,7 @@ gradient_learner::gradient_learner(std::unique_ptr<update_rule> rule,
       test_(std::move(task.test)),
       test_examples_(first_of(test_.get(), options.test_examples_max)),
       adopted_(std::move(task.start)),
-      batches_(examples_.size(), work.batch,
+      batches_(examples_.size(), batch_for(work, examples_.size()),
                messages::substream(options.seed, "batches", options.node.value)),
       sampling_(task.sampling),
       steps_(work.local_epochs > 0

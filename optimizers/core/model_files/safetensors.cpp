@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "messages/text/printable.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/core/model_files/safetensors_header.hpp"
 
@@ -121,6 +122,7 @@ std::map<std::string, std::string> notes_on_data(const data_split& data) {
     if (!data.train->target_name.empty()) notes["target"] = data.train->target_name;
   }
   note("cell_units", data.cell_units);
+  if (data.schema) notes[schema_key] = to_json(*data.schema);
   note("input_offset", data.scaling.offset);
   note("input_factor", data.scaling.factor);
   note("input_missing", data.scaling.missing);

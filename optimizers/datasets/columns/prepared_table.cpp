@@ -31,19 +31,13 @@ class table_preparer {
     out_.remarks.insert(out_.remarks.end(), all_.rows.remarks.begin(), all_.rows.remarks.end());
   }
 
-  table_text run(const starling::dataset::csv& options) && {
-    out_.options = options;
+  prepared_columns run(const starling::dataset::csv& options) && {
+    smallest_cell_ = options.smallest_cell;
     declare(options.variables);
     derive(options);
     if (!options.where.empty()) select_rows(options);
-    auto text = as_text(names_, all_, table_.origin().decimal);
-    out_.options.separator = ',';
-    out_.options.decimal = table_.origin().decimal;
-    out_.text = std::move(text.text);
-    out_.format = table_.origin().format;
-    out_.names = std::move(text.names);
-    out_.is_typed = true;
-    out_.remarks.insert(out_.remarks.end(), text.remarks.begin(), text.remarks.end());
+    out_.names = std::move(names_);
+    out_.all = std::move(all_);
     return std::move(out_);
   }
 
@@ -54,7 +48,7 @@ class table_preparer {
       if (!one.is_warning())
         throw text_fault({0, "the variables of data.variables", "that " + one.text, one.why});
       // A few rows are a small cell, which stays at the site.
-      const bool may_leave = one.rows >= out_.options.smallest_cell;
+      const bool may_leave = one.rows >= smallest_cell_;
       out_.remarks.push_back(may_leave ? attributed(out_.causes, one.why, one.text) : one.text);
     }
     for (const auto& one : variables) {
@@ -154,20 +148,45 @@ class table_preparer {
   column_table table_;
   std::vector<std::string> names_;
   source_columns all_;
-  table_text out_{"", "utf-8", {}};
+  std::size_t smallest_cell_ = 0;
+  prepared_columns out_;
 };
 
 }  // namespace
 
 messages::result<table_text, table_fault> prepare_table(table_text stored,
                                                         const table_dialect* dialect) try {
-  const auto options = stored.options;
+  auto options = stored.options;
   auto unscaled = options;  // the readers of training apply `columns` themselves
   unscaled.columns.clear();
-  auto table = without_fault(
+  const auto table = without_fault(
       dialect != nullptr
           ? column_table::from_source(source_of_text(std::move(stored), *dialect, false), unscaled)
           : column_table::parse(std::move(stored.text), unscaled));
+  auto prepared = prepare_columns(table, options);
+  if (!prepared) return messages::failure{prepared.error()};
+  options.separator = ',';
+  options.decimal = table.origin().decimal;
+  auto text = as_text(prepared->names, prepared->all, options.decimal);
+  prepared->remarks.insert(prepared->remarks.end(), text.remarks.begin(), text.remarks.end());
+  return table_text{std::move(text.text),
+                    "utf-8",
+                    std::move(options),
+                    table.origin().format,
+                    std::move(text.names),
+                    std::move(prepared->remarks),
+                    true,
+                    std::move(prepared->categories),
+                    std::move(prepared->causes)};
+} catch (const text_fault& error) {
+  return messages::failure{error.fault};
+} catch (const std::runtime_error& error) {
+  return messages::failure{
+      table_fault{0, "a table within the limits", std::string("an error: ") + error.what()}};
+}
+
+messages::result<prepared_columns, table_fault> prepare_columns(
+    column_table table, const starling::dataset::csv& options) try {
   return table_preparer(std::move(table)).run(options);
 } catch (const text_fault& error) {
   return messages::failure{error.fault};

@@ -272,6 +272,15 @@ result<data_split, table_fault> read_declared_rows(std::string bytes,
                     options.where.empty() ? "data.variables or data.derive" : "data.where",
                     {run_cause::bad_setting}}};
   }
+  if (!options.group.empty() || options.validation_fraction > 0 || options.detect_regression ||
+      options.in_memory) {
+    return failure{table_fault{
+        0,
+        "a file and privacy.columns alone in a private run, because nothing may follow from its "
+        "rows",
+        "data.group, data.validation_fraction, data.detect_regression or a table in memory",
+        {run_cause::bad_setting}}};
+  }
   auto table = open_stored_table(std::move(bytes), options);
   if (!table) return failure{table.error()};
   // One stray byte would change how the words of all other rows are read.

@@ -1,3 +1,5 @@
+#include "optimizers/datasets/schema/fit_table.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -33,15 +35,15 @@ struct source {
 
 /// "sex=f" is the word "f" of the column "sex", unless a column has the whole name.
 result<source, table_fault> find_source(const std::vector<std::string>& names,
-                                        const std::string& input) {
+                                        const column_index& index, const std::string& input) {
   constexpr std::string_view mark = " missing";
-  if (const auto whole = find_column(names, input)) return source{*whole};
+  if (const auto whole = index.find(input)) return source{*whole};
   if (input.ends_with(mark)) {
-    const auto column = find_column(names, input.substr(0, input.size() - mark.size()));
+    const auto column = index.find(input.substr(0, input.size() - mark.size()));
     if (column) return source{*column, source::kind::missing};
   }
   for (auto at = input.find('='); at != std::string::npos; at = input.find('=', at + 1)) {
-    const auto column = find_column(names, input.substr(0, at));
+    const auto column = index.find(input.substr(0, at));
     if (column) return source{*column, source::kind::word, input.substr(at + 1)};
   }
   const auto column = find_column(names, input.substr(0, input.find('=')));
@@ -73,8 +75,9 @@ result<std::vector<source>, table_fault> find_sources(const std::vector<std::str
                                                       const table_schema& schema,
                                                       std::optional<std::size_t> label) {
   std::vector<source> out;
+  const column_index index(names);
   for (const auto& input : schema.inputs) {
-    auto found = find_source(names, input);
+    auto found = find_source(names, index, input);
     if (!found) return failure{found.error()};
     out.push_back(*std::move(found));
   }
@@ -120,14 +123,11 @@ result<plan_of_reading, table_fault> plan_for(const std::vector<std::string>& na
                                "'" + names[*out.label] + "', one of its inputs"}};
   }
   if (out.label) read(*out.label, schema.classes.empty() ? use::number : use::text);
-  const auto among_read = [&](std::size_t column) {
-    return static_cast<std::size_t>(
-        std::count_if(out.choice.columns.begin(),
-                      out.choice.columns.begin() + static_cast<std::ptrdiff_t>(column),
-                      [](const auto& c) { return c.read; }));
-  };
-  for (auto& one : out.sources) one.column = among_read(one.column);
-  if (out.label) out.label = among_read(*out.label);
+  std::vector<std::size_t> among_read(1);
+  for (const auto& column : out.choice.columns)
+    among_read.push_back(among_read.back() + (column.read ? 1 : 0));
+  for (auto& one : out.sources) one.column = among_read[one.column];
+  if (out.label) out.label = among_read[*out.label];
   return out;
 }
 
@@ -315,8 +315,8 @@ std::optional<table_fault> check_cell_units(const table_values& table, const tab
 
 }  // namespace
 
-result<fitted_table, data_error> fit_table(std::string bytes, const table_schema& schema,
-                                           const starling::dataset::csv& options) {
+result<fitted_table, data_error> fit_table_by_names(std::string bytes, const table_schema& schema,
+                                                    const starling::dataset::csv& options) {
   const auto refuse = [&options](const table_fault& fault) {
     return failure{data_error{.file = options.path.string(),
                               .offset = fault.line,

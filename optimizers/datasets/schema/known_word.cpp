@@ -33,6 +33,15 @@ std::string comparable_word(const std::string& word) {
   return {buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), *value).ptr};
 }
 
+std::string level_key(const std::string& word) {
+  auto key = without_point(word);
+  const auto point = key.find_first_not_of("0123456789", key.starts_with('-') ? 1 : 0);
+  if (point != std::string::npos && point > 0 && key[point] == '.' &&
+      key.find_first_not_of('0', point + 1) == std::string::npos)
+    key.resize(point);
+  return key;
+}
+
 std::optional<std::size_t> find_word(const std::vector<std::string>& known,
                                      const std::string& wanted) {
   const auto search = [&](auto same) -> std::optional<std::size_t> {

@@ -10,6 +10,8 @@ namespace starling::optimizers {
 /// The same text for words that differ in letter case, a final point, or the way a number is
 /// written.
 std::string comparable_word(const std::string& word);
+/// The same, but of numbers only 1.0 is 1: codes such as 038.1 and 38.10 differ.
+std::string level_key(const std::string& word);
 
 /// Where a word stands in a list: as it is written, else in either letter case and with or without
 /// a point at its end, else as the same number: "2" for "2.0". In a list of truth values, "1"

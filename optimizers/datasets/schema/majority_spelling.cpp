@@ -44,11 +44,11 @@ bool mixes_truth_values(const spellings_by_site& names) {
 
 std::map<std::string, std::string> adopt_majority_spelling(const spellings_by_site& names,
                                                            spelled what) {
-  const bool as_digits = what == spelled::word && mixes_truth_values(names);
+  const bool as_digits = what != spelled::column && mixes_truth_values(names);
   const auto key_of = [&](const std::string& name) -> std::string {
     if (what == spelled::column) return in_small_letters(name);
     if (const auto truth = as_digits ? read_boolean(name) : std::nullopt) return *truth ? "1" : "0";
-    return comparable_word(name);
+    return what == spelled::level ? level_key(name) : comparable_word(name);
   };
   std::map<std::string, spelling_votes> votes;
   for (const auto& own : names) {
@@ -64,7 +64,8 @@ std::map<std::string, std::string> adopt_majority_spelling(const spellings_by_si
   std::map<std::string, std::string> changes;
   for (const auto& [key, vote] : votes) {
     if (vote.kept_apart) continue;
-    const auto common = as_digits && read_boolean(key).has_value() ? key : vote.winner();
+    const bool is_digit = as_digits && what == spelled::word && read_boolean(key).has_value();
+    const auto common = is_digit ? key : vote.winner();
     for (const auto& [spelling, sites] : vote.sites) {
       if (spelling != common) changes[spelling] = common;
     }

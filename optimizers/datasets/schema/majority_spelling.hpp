@@ -12,6 +12,7 @@ using spellings_by_site = std::vector<std::vector<std::string*>>;
 enum class spelled : unsigned char {
   column,  ///< Letter case does not count.
   word,    ///< Nor does a final point, "2.0" is "2", and among truth values "True" is "1".
+  level,   ///< As `word`, but by `level_key`, and truth values keep the commonest spelling.
 };
 
 /// Gives names that differ in spelling alone the one that most sites have; of equally common ones

@@ -8,6 +8,7 @@
 
 #include "optimizers/core/data/input_file.hpp"
 #include "optimizers/core/data/split.hpp"
+#include "optimizers/datasets/schema/fit_table.hpp"
 #include "optimizers/datasets/schema/schema_bytes.hpp"
 #include "optimizers/datasets/schema/unit_check.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
@@ -126,7 +127,7 @@ result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joi
     joint.causes.insert(table.causes.begin(), table.causes.end());
   }
   for (auto& table : tables) {
-    const auto own = fit_table(std::move(table.bytes), schema, table.options);
+    const auto own = fit_table_by_names(std::move(table.bytes), schema, table.options);
     if (!own) return failure{own.error()};
     const auto rows = labelled(*own, table.ends_in_total);
     if (rows.empty()) return failure{without_known_rows(table, *own)};

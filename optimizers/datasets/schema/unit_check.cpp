@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstddef>
+#include <iterator>
 #include <map>
 #include <numeric>
 
@@ -17,11 +18,6 @@ constexpr double standard_errors_min = 4;
 /// Assumed where a site does not report its rows.
 constexpr double rows_assumed = 100;
 
-struct site_column {
-  std::string site;
-  std::string name;
-  column_moments moments;
-};
 /// By the name of the column in small letters.
 using columns_of_sites = std::map<std::string, std::vector<site_column>>;
 
@@ -134,21 +130,26 @@ std::optional<scale_difference> compare_scales(const column_moments& own,
   return std::nullopt;
 }
 
+std::vector<std::string> compare_column_units(std::span<const site_column> all) {
+  std::vector<std::string> remarks;
+  // Of two sites neither is the odd one: one line names both.
+  const bool pair = all.size() == 2;
+  const bool first_is_wider = pair && all[0].moments.deviation >= all[1].moments.deviation;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (pair && i != (first_is_wider ? 0U : 1U)) continue;
+    if (auto line = unit_remark(all[i], all, pair ? "in " + all[1 - i].site : "elsewhere")) {
+      remarks.push_back(*std::move(line));
+    }
+  }
+  return remarks;
+}
+
 std::vector<std::string> compare_units(std::span<const member_schema> sites) {
   columns_of_sites columns;
   for (const auto& site : sites) collect_columns(site, columns);
   std::vector<std::string> remarks;
-  for (const auto& [key, all] : columns) {
-    // Of two sites neither is the odd one: one line names both.
-    const bool pair = all.size() == 2;
-    const bool first_is_wider = pair && all[0].moments.deviation >= all[1].moments.deviation;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-      if (pair && i != (first_is_wider ? 0U : 1U)) continue;
-      if (auto line = unit_remark(all[i], all, pair ? "in " + all[1 - i].site : "elsewhere")) {
-        remarks.push_back(*std::move(line));
-      }
-    }
-  }
+  for (const auto& [key, all] : columns)
+    std::ranges::move(compare_column_units(all), std::back_inserter(remarks));
   return remarks;
 }
 

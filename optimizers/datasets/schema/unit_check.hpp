@@ -34,6 +34,14 @@ std::optional<scale_difference> compare_scales(const column_moments& own,
 /// most other sites.
 std::vector<std::string> compare_units(std::span<const member_schema> sites);
 
+struct site_column {
+  std::string site;
+  std::string name;
+  column_moments moments;
+};
+/// The same for one column, of which each site has an entry.
+std::vector<std::string> compare_column_units(std::span<const site_column> all);
+
 /// The same for one site that is none of `others`, such as a guest.
 std::vector<std::string> compare_units(const member_schema& own,
                                        std::span<const member_schema> others);

@@ -70,6 +70,33 @@ messages::result<std::size_t, table_fault> find_column(const std::vector<std::st
                              {run_cause::missing_column, said}}};
 }
 
+column_index::column_index(const std::vector<std::string>& names) : size_(names.size()) {
+  const auto add = [this](auto& map, auto name, std::size_t position) {
+    const auto [entry, is_new] = map.try_emplace(std::move(name), position);
+    if (!is_new) entry->second = size_;
+  };
+  for (std::size_t i = 0; i < size_; ++i) {
+    add(exact_, std::string_view(names[i]), i);
+    add(in_small_letters_, in_small_letters(names[i]), i);
+  }
+}
+
+std::optional<std::size_t> column_index::find(const std::string& wanted) const {
+  const auto name = one_spelling(wanted);
+  const auto unless_several = [this](std::size_t position) {
+    return position < size_ ? std::optional(position) : std::nullopt;
+  };
+  if (const auto found = exact_.find(name); found != exact_.end())
+    return unless_several(found->second);
+  if (const auto found = in_small_letters_.find(in_small_letters(name));
+      found != in_small_letters_.end())
+    return unless_several(found->second);
+  std::size_t number = 0;
+  const char* const end = name.data() + name.size();
+  if (std::from_chars(name.data(), end, number).ptr != end || number == 0) return std::nullopt;
+  return unless_several(number - 1);
+}
+
 messages::result<column_choice, table_fault> choose_columns(const std::vector<std::string>& names,
                                                             const starling::dataset::csv& options) {
   column_choice out;

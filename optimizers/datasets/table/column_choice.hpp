@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "messages/types/result.hpp"
@@ -35,5 +37,19 @@ messages::result<column_choice, table_fault> choose_columns(const std::vector<st
 /// from 1.
 messages::result<std::size_t, table_fault> find_column(const std::vector<std::string>& names,
                                                        const std::string& wanted);
+
+/// `find_column` in constant time. `names` must outlive it.
+class column_index {
+ public:
+  explicit column_index(const std::vector<std::string>& names);
+
+  [[nodiscard]] std::optional<std::size_t> find(const std::string& wanted) const;
+
+ private:
+  std::size_t size_;
+  /// To the position, or to `size_` where several columns have the name.
+  std::unordered_map<std::string_view, std::size_t> exact_;
+  std::unordered_map<std::string, std::size_t> in_small_letters_;
+};
 
 }  // namespace starling::optimizers

@@ -1,12 +1,15 @@
 #include "optimizers/datasets/table/column_roles.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -31,42 +34,37 @@ std::size_t different(const table_values& table, std::size_t column) {
   return static_cast<std::size_t>(std::unique(cells.begin(), cells.end()) - cells.begin());
 }
 
-/// id, ID, row_id, customerId, StudentID, index, or no name at all, which is how an index is
-/// written; "Unnamed: 0" once it was read and written again.
-bool is_named_like_a_key(const table_column& column) {
-  const std::string_view name = column.name;
-  if (!column.named) return true;
-  for (const std::string_view whole : {"id", "Id", "ID", "index", "Index", "key", "uuid"}) {
-    if (name == whole) return true;
-  }
-  const std::size_t size = name.size();
-  const bool after_small = size > 2 && name[size - 3] >= 'a' && name[size - 3] <= 'z';
-  if (name.starts_with("Unnamed:") || (after_small && name.ends_with("ID"))) return true;
-  return name.ends_with("_id") || name.ends_with("_ID") || name.ends_with(" id") ||
-         name.ends_with(" ID") || (name.size() > 2 && name.ends_with("Id"));
-}
+struct uselessness {
+  column_use use = column_use::input;
+  std::string_view why{};
+
+  [[nodiscard]] bool empty() const { return use == column_use::input; }
+};
 
 /// Why a column says nothing that could be learned; empty where it does.
-std::string_view useless(const table_values& table, std::size_t at) {
+uselessness useless(const table_values& table, std::size_t at) {
   constexpr std::size_t counted_min = 10;
+  using enum column_use;
   const auto& column = table.columns[at];
-  if (column.filled == 0) return "empty";
+  if (column.filled == 0) return {empty, "empty"};
   if (column.words) {
     const std::size_t words = column.book.words().size();
     const auto& first = column.first_word;
     const bool is_date = first.size() >= 10 && first[4] == '-' && first[7] == '-' &&
                          read_number(first.substr(0, 4), '.');
     if (is_date && (column.book.full() || words > category_words_max || words * 2 > column.filled))
-      return "dates, of which data.derive can make numbers";
-    if (column.book.full() || words > category_words_max) return "more than 100 different words";
-    if (words * 2 > column.filled) return "words that hardly repeat";
-    return words == 1 ? "the same everywhere" : "";
+      return {rare_values, "dates, of which data.derive can make numbers"};
+    if (column.book.full() || words > category_words_max)
+      return {rare_values, "more than 100 different words"};
+    if (words * 2 > column.filled) return {rare_values, "words that hardly repeat"};
+    return words == 1 ? uselessness{constant, "the same everywhere"} : uselessness{};
   }
-  if (column.counts && column.filled >= counted_min) return "counts the rows";
-  if (!is_named_like_a_key(column) || column.filled < counted_min) return "";
+  if (column.counts && column.filled >= counted_min) return {row_counter, "counts the rows"};
+  if ((column.named && !is_named_like_key(column.name)) || column.filled < counted_min) return {};
   const auto cells = sorted_cells(table, at);
   const bool whole = std::ranges::all_of(cells, [](float x) { return x == std::floor(x); });
-  return whole && std::ranges::adjacent_find(cells) == cells.end() ? "names the rows" : "";
+  if (!whole || std::ranges::adjacent_find(cells) != cells.end()) return {};
+  return {identifier, "names the rows"};
 }
 
 /// kind and kind, kind and kind.1: a column that was written twice would give its own answer away.
@@ -81,8 +79,6 @@ bool repeats(const table_values& table, std::size_t at, std::size_t label) {
   }
   return true;
 }
-
-constexpr std::size_t classes_without_doubt = 10;
 
 std::optional<table_fault> refuse_label(const table_values& table, std::size_t at,
                                         table_scope scope) {
@@ -149,6 +145,44 @@ class left_out {
 
 }  // namespace
 
+bool is_named_like_key(std::string_view name) {
+  for (const std::string_view whole : {"", "id", "Id", "ID", "index", "Index", "key", "uuid"}) {
+    if (name == whole) return true;
+  }
+  const std::size_t size = name.size();
+  const bool after_small = size > 2 && name[size - 3] >= 'a' && name[size - 3] <= 'z';
+  if (name.starts_with("Unnamed:") || (after_small && name.ends_with("ID"))) return true;
+  return name.ends_with("_id") || name.ends_with("_ID") || name.ends_with(" id") ||
+         name.ends_with(" ID") || (name.size() > 2 && name.ends_with("Id"));
+}
+
+bool is_named_like_group(std::string_view name) {
+  const auto small = in_small_letters(name);
+  if (small.empty() || small == "index" || small == "key" || small.starts_with("unnamed:"))
+    return false;
+  constexpr std::array people{"patient", "patientid",   "subject", "subjid",
+                              "usubjid", "participant", "pid",     "mrn"};
+  return is_named_like_key(name) || small.ends_with(".id") || small.ends_with("-id") ||
+         std::ranges::count(people, small) > 0;
+}
+
+bool may_be_misread(const table_values& table, const column_roles& roles, bool regression) {
+  for (std::size_t i = 0; i < table.columns.size(); ++i) {
+    const auto& column = table.columns[i];
+    if (i != roles.label && !column.chosen && is_named_like_group(column.name) &&
+        roles.uses[i] != column_use::row_counter &&
+        (column.book.full() || different(table, i) < column.filled))
+      return true;
+  }
+  const auto& label = table.columns[roles.label];
+  if (regression) return false;
+  if (label.words) return std::ranges::any_of(label.book.words(), is_missing);
+  const auto cells = sorted_cells(table, roles.label);
+  return label.is_padded || !label.unit.empty() || std::ranges::any_of(cells, [](float x) {
+           return std::abs(x) >= 1e5F || x != std::floor(x);
+         });
+}
+
 result<column_roles, table_fault> assign_roles(const table_values& table,
                                                const column_choice& choice, bool regression,
                                                table_scope scope) {
@@ -178,14 +212,17 @@ result<column_roles, table_fault> assign_roles(const table_values& table,
       out.remarks.push_back("taken for words: '" + column.name + "', as '" + column.first_word +
                             "' is not a number");
     }
+    out.uses.push_back(column_use::label);
     if (i == out.label) continue;
-    auto why = column.chosen ? std::string_view() : useless(table, i);
-    if (why.empty() && !column.chosen && repeats(table, i, out.label)) why = "the label again";
+    auto why = column.chosen ? uselessness() : useless(table, i);
+    if (why.empty() && !column.chosen && repeats(table, i, out.label))
+      why = {column_use::label_copy, "the label again"};
+    out.uses.back() = why.use;
     if (why.empty()) {
       out.inputs.push_back(i);
     } else if (column.named || column.filled > 0) {
       const auto slip = column.mixed ? ", where '" + column.first_word + "' is not a number" : "";
-      others.add("'" + column.name + "'" + slip, why);
+      others.add("'" + column.name + "'" + slip, why.why);
       if (!column.words && column.filled > 0) counters.push_back(i);
       if (column.book.words().size() == 1 && column.filled >= told_rows_min) {
         out.constants.push_back(column.name + "=" + column.book.words().front());
@@ -194,6 +231,7 @@ result<column_roles, table_fault> assign_roles(const table_values& table,
   }
   if (out.inputs.empty()) {
     out.inputs = std::move(counters);
+    for (const auto i : out.inputs) out.uses[i] = column_use::input;
   } else {
     if (auto line = others.line(); !line.empty()) out.remarks.push_back(std::move(line));
   }

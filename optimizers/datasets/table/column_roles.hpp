@@ -2,9 +2,11 @@
 
 #include <cstddef>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "messages/types/result.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/datasets/table/table_values.hpp"
 #include "optimizers/options.hpp"
 
@@ -19,6 +21,7 @@ struct column_roles {
   std::vector<std::size_t> inputs;  ///< The same, ascending.
   std::vector<std::string> remarks;
   std::vector<std::string> constants{};  ///< "sex=f": left out, as all rows have that word.
+  std::vector<column_use> uses{};        ///< Shape: that of `table_values::columns`.
 };
 
 enum class table_scope : unsigned char {
@@ -29,6 +32,15 @@ enum class table_scope : unsigned char {
 /// Words and classes that fewer rows have are not told: one row's own word would give it away.
 inline constexpr std::size_t told_rows_min = 3;
 
+/// A label with no more different numbers than this has classes, unless the user says otherwise.
+inline constexpr std::size_t classes_without_doubt = 10;
+
+/// id, row_id, customerId, StudentID, index, or no name at all, which is how an index is written;
+/// "Unnamed: 0" once it was read and written again.
+bool is_named_like_key(std::string_view name);
+/// patient_id or subject, but not an index.
+bool is_named_like_group(std::string_view name);
+
 /// Leaves out what only names or counts the rows, and what is the same in all; unless the user
 /// chose it. The label is the last column, where the user names none and it can be one.
 ///
@@ -37,5 +49,8 @@ messages::result<column_roles, table_fault> assign_roles(const table_values& tab
                                                          const column_choice& choice,
                                                          bool regression,
                                                          table_scope scope = table_scope::whole);
+
+/// Whether reader 3 may find that the classes lose their texts here, or that rows belong together.
+bool may_be_misread(const table_values& table, const column_roles& roles, bool regression);
 
 }  // namespace starling::optimizers

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/table_summary.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/column_roles.hpp"
@@ -95,12 +96,44 @@ std::string summary(const found_table& table, const column_roles& roles,
          std::to_string(train.features) + (train.features == 1 ? " input" : " inputs");
 }
 
+table_summary summary_of_roles(const table_values& table, const column_roles& roles,
+                               const starling::dataset::csv& options, std::size_t classes) {
+  table_summary out{options.path.filename().string()};
+  for (std::size_t i = 0; i < table.columns.size(); ++i) {
+    const auto& column = table.columns[i];
+    const bool is_label = i == roles.label;
+    const bool has_levels = is_label ? classes > 0 : column.words;
+    out.columns.push_back({column.name, has_levels ? column_type::category : column_type::number,
+                           roles.uses[i], is_label ? classes : column.book.words().size(), false,
+                           column.filled < table.rows, column.unit});
+  }
+  return out;
+}
+
+/// Where reader 3 would make numbers of dates, keep a year, or pool rare categories.
+bool is_better_typed(const table_values& table, const column_roles& roles) {
+  for (std::size_t i = 0; i < table.columns.size(); ++i) {
+    const auto& column = table.columns[i];
+    const auto& word = column.first_word;
+    const bool is_date = column.words && word.size() >= 10 && word[4] == '-' && word[7] == '-';
+    const auto words = column.book.words().size();
+    const bool is_year = roles.uses[i] == column_use::row_counter && table.at(0, i) > 1 &&
+                         !is_named_like_key(column.name);
+    const bool has_many =
+        words > category_words_max && 2 * words <= column.filled && !column.book.full();
+    if (i != roles.label && !column.chosen && (is_date || is_year || has_many)) return true;
+  }
+  return false;
+}
+
 result<site_table, data_error> read_table_part(std::string bytes,
                                                const starling::dataset::csv& options,
                                                std::uint64_t seed, table_scope scope) {
   const auto refuse = [&options](const table_fault& fault) {
     return failure{error_in(options, fault)};
   };
+  if (options.reader == reader_version::v3)
+    return refuse({0, "reader 1 or 2 for this function; `load` has reader 3", "reader 3"});
   auto table = read_text(std::move(bytes), options);
   if (!table) return refuse(table.error());
   auto merged = merge_spellings(table->values, !options.verbatim);
@@ -113,17 +146,32 @@ result<site_table, data_error> read_table_part(std::string bytes,
   roles->remarks.insert(roles->remarks.begin(), summary(*table, *roles, options, *out->train));
   out->causes.merge(table->causes);
   out->remarks.insert(out->remarks.begin(), roles->remarks.begin(), roles->remarks.end());
-  return site_table{*std::move(out), std::move(roles->constants), !table->choice.label,
-                    has_total_row(table->values, *roles, options)};
+  if (scope == table_scope::whole && options.reader == reader_version::unspecified &&
+      is_better_typed(table->values, *roles)) {
+    out->remarks.emplace_back(
+        "swarm.edition: 2 makes better use of dates, years and columns with many categories");
+  }
+  out->table = std::make_shared<const table_summary>(
+      summary_of_roles(table->values, *roles, options, out->train->classes));
+  return site_table{
+      *std::move(out), std::move(roles->constants), !table->choice.label,
+      has_total_row(table->values, *roles, options),
+      scope == table_scope::whole && may_be_misread(table->values, *roles, options.regression)};
 }
 
 }  // namespace
 
 result<data_split, data_error> read_csv(std::string bytes, const starling::dataset::csv& options,
                                         std::uint64_t seed) {
-  auto read = read_table_part(std::move(bytes), options, seed, table_scope::whole);
+  auto read = read_whole_table(std::move(bytes), options, seed);
   if (!read) return failure{read.error()};
   return std::move(read->examples);
+}
+
+result<site_table, data_error> read_whole_table(std::string bytes,
+                                                const starling::dataset::csv& options,
+                                                std::uint64_t seed) {
+  return read_table_part(std::move(bytes), options, seed, table_scope::whole);
 }
 
 result<site_table, data_error> read_site_table(std::string bytes,

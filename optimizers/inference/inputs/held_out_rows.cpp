@@ -1,5 +1,7 @@
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 
+#include "optimizers/core/data/table_summary.hpp"
+
 #include <algorithm>
 #include <bit>
 #include <charconv>
@@ -87,6 +89,7 @@ std::vector<held_out_split> held_out_splits(const data_split& data,
   std::vector<held_out_split> splits;
   std::size_t train_row = 0;
   std::size_t test_row = 0;
+  std::size_t validation_row = 0;
   for (const auto& site : sites) {
     if (site.train + site.test == 0) continue;  // it is in another process
     fingerprinted_rows rows;
@@ -102,6 +105,10 @@ std::vector<held_out_split> held_out_splits(const data_split& data,
     for (std::size_t i = 0; i < site.train; ++i, ++train_row) {
       rows.emplace_back(fingerprint_of_row(*data.train, train_row), 0);
     }
+    const auto validated =
+        data.validation && data.table ? data.table->validation_by_site.at(splits.size()) : 0;
+    for (std::size_t i = 0; i < validated; ++i, ++validation_row)
+      rows.emplace_back(fingerprint_of_row(*data.validation, validation_row), 0);
     splits.push_back(split_of_rows(site.name, std::move(rows)));
   }
   return splits;

@@ -10,6 +10,7 @@
 
 #include "messages/text/printable.hpp"
 #include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/datasets/dictionary/dictionary.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
 
@@ -187,7 +188,22 @@ void read_threshold(const model_metadata& metadata, notes_reader& read, model_no
   out.threshold = threshold;
 }
 
-void read_table_format(notes_reader& read, starling::dataset::csv& out) {
+/// Returns what is wrong with it, or nothing.
+std::string read_typed_schema(const model_metadata& metadata, std::size_t inputs,
+                              table_schema& out) {
+  const auto stored = metadata.find(schema_key);
+  if (stored == metadata.end()) return {};
+  auto typed = typed_schema_from_json(stored->second);
+  if (!typed) return typed.error();
+  if (typed->inputs() != inputs || typed->label().levels.size() != out.classes.size())
+    return "the table's schema has other inputs or classes than the model";
+  out.label = typed->label().name;
+  out.typed = std::make_shared<const typed_schema>(*std::move(typed));
+  return {};
+}
+
+void read_table_format(const model_metadata& metadata, notes_reader& read,
+                       starling::dataset::csv& out) {
   std::string separator;
   read.text("table_separator", separator);
   if (!separator.empty()) out.separator = separator.front();
@@ -212,8 +228,10 @@ void read_table_format(notes_reader& read, starling::dataset::csv& out) {
   } catch (const dictionary_error&) {
     read.complain("table_variables", "a data dictionary");
   }
-  if (const auto is_first = read.choice(reader_key, "1", "2")) {
-    out.reader = *is_first ? reader_version::v1 : reader_version::v2;
+  if (const auto stored = metadata.find(reader_key); stored != metadata.end()) {
+    const auto reader = parse_reader(stored->second);
+    out.reader = reader ? *reader : reader_version::unspecified;
+    if (out.reader == reader_version::unspecified) read.complain(reader_key, "1, 2 or 3");
   } else if (!out.where.empty() || !out.derive.empty() || !out.variables.empty()) {
     out.reader = reader_version::v2;  // these keys came with it
   }
@@ -298,9 +316,11 @@ messages::result<model_notes, std::string> read_model_notes(const model_metadata
   }
   read_input_notes(metadata, inputs, read, out);
   read_threshold(metadata, read, out);
-  read_table_format(read, out.table_format);
+  read_table_format(metadata, read, out.table_format);
   schema.unnamed = schema.inputs.empty() ? inputs : 0;
   if (!read.wrong().empty()) return messages::failure{read.wrong()};
+  if (const auto wrong = read_typed_schema(metadata, inputs, schema); !wrong.empty())
+    return messages::failure{"its metadata: " + wrong};
   const auto tokenizer = parse_tokenizer(metadata);
   if (!tokenizer) return messages::failure{"its metadata: " + tokenizer.error()};
   out.tokenizer = *tokenizer;

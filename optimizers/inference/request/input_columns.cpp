@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "optimizers/core/data/typed_schema.hpp"
+
 namespace starling::optimizers {
 
 namespace {
@@ -16,6 +18,19 @@ bool is_indicator_of(std::string_view input, std::string_view column) {
 }
 
 }  // namespace
+
+input_columns columns_of_schema(const table_schema& schema) {
+  if (!schema.typed) return columns_of_inputs(schema.inputs);
+  input_columns out;
+  std::size_t first = 0;
+  for (const auto& column : schema.typed->columns) {
+    if (column.use == column_use::input) out.names.push_back(column.name);
+    for (std::size_t i = column.type == column_type::category ? 0 : 1; i < column.width(); ++i)
+      out.indicators.push_back(first + i);
+    first += column.width();
+  }
+  return out;
+}
 
 input_columns columns_of_inputs(const std::vector<std::string>& inputs) {
   input_columns out;

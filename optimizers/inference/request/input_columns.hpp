@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "optimizers/core/data/table_schema.hpp"
+
 namespace starling::optimizers {
 
 /// The columns of a table, as far as the names of a model's inputs show them.
@@ -17,5 +19,7 @@ struct input_columns {
 
 /// `inputs`: as in `table_schema`, such as "age", "age missing", "sex=f", "sex=m".
 input_columns columns_of_inputs(const std::vector<std::string>& inputs);
+/// The same, and certain with a typed schema.
+input_columns columns_of_schema(const table_schema& schema);
 
 }  // namespace starling::optimizers

@@ -26,7 +26,7 @@ class request_reader {
 
   request_reader(const trained_model& model, std::string_view text)
       : model_(model),
-        columns_(columns_of_inputs(model.schema.inputs)),
+        columns_(columns_of_schema(model.schema)),
         features_(model.network->features()) {
     if (model.reads_sentences) columns_ = {{"text"}, {}};
     check_structure(text);

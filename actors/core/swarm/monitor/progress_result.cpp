@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/core/checkpoint/last_result.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/metric_names.hpp"
 #include "actors/core/identity/agreement_message.hpp"
@@ -365,6 +366,7 @@ run_result progress::result(time_point now) const {
   choose_personal_models();
   describe_model(r);
   if (r.model.empty()) return r;
+  take_test_figures(*plan_, r);
   messages::content_hash hash;
   hash.add(r.model.bytes());
   r.model_hash = hash.hex();

@@ -28,6 +28,10 @@ messages::tensor progress::model_to_evaluate() const {
 
 void progress::evaluate_agreed_model(messages::time_point now) {
   if (plan_->options.privacy.hides_test_set()) return agreement_->share_figures({}, now);
+  if (plan_->evaluate_on_test) {
+    const auto own = plan_->evaluate_on_test(model_to_evaluate());
+    return agreement_->share_figures({own.loss, own.accuracy, plan_->test_examples}, now);
+  }
   const auto own = evaluate_model(model_to_evaluate(), result_.rounds);
   agreement_->share_figures({own.loss, own.accuracy, examples_to_share(own.loss, own.accuracy)},
                             now);

@@ -1,0 +1,71 @@
+#include "actors/network/host_profiles.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/plan/swarm_options.hpp"
+#include "optimizers/datasets/typed/reader_choice.hpp"
+#include "optimizers/datasets/typed/site_differences.hpp"
+#include "optimizers/datasets/typed/site_tables.hpp"
+#include "optimizers/datasets/typed/table_notice.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+schema_failure other_readers(const std::string& typed, const std::string& earlier) {
+  return {typed + " reads its table with reader 3, and " + earlier +
+              " with an earlier one\nhint: give all hosts the same swarm.edition and data.reader; "
+              "beside release 0.4.0, set data.reader: 2",
+          {run_cause::bad_setting, "data.reader"}};
+}
+
+}  // namespace
+
+optimizers::table_profile profile_to_tell(optimizers::table_profile own, bool with_class_counts,
+                                          bool lies) {
+  if (!with_class_counts) own.class_counts.clear();
+  if (!lies) return own;
+  for (auto& column : own.columns) column.centre = column.centre.value() * falsely_claimed_value;
+  if (!own.class_counts.empty()) own.class_counts.front() = optimizers::elements_max;
+  return own;
+}
+
+messages::result<std::optional<optimizers::data_split>, schema_failure> typed_examples_of_host(
+    const messages::notices& said, std::span<const std::string> authors,
+    optimizers::typed_site* own, bool has_table, const dataset::csv& options, std::uint64_t seed) {
+  using examples = std::optional<optimizers::data_split>;
+  std::vector<optimizers::site_profile> profiles;
+  std::string typed = optimizers::needs_typed_reader(options) ? "this host" : "", earlier;
+  for (const auto& notice : said.all) {
+    const auto host = "host " + authors[notice.host];
+    auto parts = optimizers::parts_of_notice(notice.content);
+    if (!parts) return messages::failure{schema_failure{host + ": " + parts.error()}};
+    if (!parts->has_names && typed.empty()) typed = host;
+    if (!parts->profile) earlier = host;
+    if (parts->profile) profiles.push_back({authors[notice.host], *std::move(parts->profile)});
+  }
+  if (!earlier.empty() && !typed.empty()) return messages::failure{other_readers(typed, earlier)};
+  if (!earlier.empty()) return examples();
+  auto decided = optimizers::choose_schema(profiles, !typed.empty(), options, seed);
+  if (!decided) return messages::failure{schema_failure{decided.error()}};
+  if (!*decided) return examples();
+  if (has_table && own == nullptr) return messages::failure{other_readers("the run", "this host")};
+  std::vector<optimizers::typed_site> sites;
+  if (own != nullptr) sites.push_back(std::move(*own));
+  // The profile of a guest, or of a host that returns with other rows, has had no say.
+  const auto is_own = [&](const auto& one) {
+    return one.table.columns == sites.front().told.table.columns;
+  };
+  if (!sites.empty() && std::ranges::none_of(profiles, is_own)) {
+    auto agreed = options;
+    agreed.schema = (*decided)->schema;
+    optimizers::note_departures({&sites.front().told, 1}, agreed, (*decided)->remarks,
+                                (*decided)->causes);
+  }
+  auto made = optimizers::make_typed_examples(std::move(sites), **std::move(decided));
+  if (!made) return messages::failure{schema_failure{to_string(made.error()), made.error().why}};
+  return examples(*std::move(made));
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <string>
+
+#include "deploy/config/editions.hpp"
+
+// Where the defaults of an edition for tables apply. Each sees the values of the rows above it.
+
+namespace starling::deploy {
+
+/// The library's own learners train on a table, and nothing is declared as in a private run.
+bool learns_from_table(const swarm_options& o, swarm_use use);
+
+bool may_count_nodes(const swarm_options& o, swarm_use use);
+/// Those of the hosts, or one for each table.
+std::string counted_nodes(const swarm_options& o);
+
+bool may_validate(const swarm_options& o, swarm_use use);
+bool may_detect_regression(const swarm_options& o, swarm_use use);
+bool may_choose_topology(const swarm_options& o, swarm_use use);
+std::string topology_for_table(const swarm_options& o);
+bool may_choose_layers(const swarm_options& o, swarm_use use);
+bool may_choose_optimizer(const swarm_options& o, swarm_use use);
+bool has_chosen_optimizer(const swarm_options& o, swarm_use use);
+bool stops_on_validation(const swarm_options& o, swarm_use use);
+
+}  // namespace starling::deploy
