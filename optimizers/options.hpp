@@ -164,7 +164,8 @@ struct adamw {
   float epsilon = 1e-8F;
   float weight_decay = 0.01F;
   local_work work{};
-  bool sharded = false;  ///< As of `adam`.
+  bool sharded = false;             ///< As of `adam`.
+  bool decay_follows_rows = false;  ///< Instead of `weight_decay`: more for fewer rows per input.
 };
 /// SGD with mu / 2 · |w - w_adopted|² added to the loss (Li et al., MLSys 2020).
 struct fedprox {

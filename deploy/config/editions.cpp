@@ -156,6 +156,8 @@ constexpr edition_entry for_tables(const char* path, const char* value,
   return {2, path, value, suits, where, compute, true};
 }
 constexpr const char* with_adamw = "With that optimizer";
+constexpr const char* with_length =
+    "For a table with validation rows, unless `rounds.max` is below 100";
 
 /// The rows of a released edition never change.
 constexpr std::array edition_entries{
@@ -176,13 +178,17 @@ constexpr std::array edition_entries{
     for_tables("strategy.kind", "adamw", may_choose_optimizer,
                "For a table and `linear`, `softmax` or `mlp`, without `strategy.momentum`"),
     for_tables("strategy.learning_rate", "0.005", has_chosen_optimizer, with_adamw),
-    for_tables("strategy.weight_decay", "0.3", has_chosen_optimizer, with_adamw),
+    for_tables(
+        "strategy.scale_decay", "true", may_scale_decay,
+        "With that optimizer, unless `strategy.weight_decay` or `strategy.learning_rate` is set"),
     for_tables("strategy.clip", "1", has_chosen_optimizer, with_adamw),
     for_tables("strategy.batch", "64", has_chosen_optimizer, with_adamw),
-    for_tables("strategy.scale_batch", "true", has_chosen_optimizer, with_adamw),
+    for_tables("strategy.scale_batch", "true", may_scale_batch,
+               "With that optimizer, unless `strategy.batch` is set"),
     for_tables("strategy.schedule", "cosine", has_chosen_optimizer, with_adamw),
-    for_tables("rounds.max", "200", stops_on_validation, "For a table with validation rows"),
-    for_tables("rounds.patience", "30", stops_on_validation, "For a table with validation rows"),
+    for_tables("evaluation.every", "10", may_choose_length, with_length),
+    for_tables("rounds.patience", "10", may_choose_length, with_length),
+    for_tables("rounds.max", "200", may_choose_length, with_length),
     edition_entry{1, "objective.shared", "true", needs_shared_search,
                   "With a program as the objective, variables, constraints, a budget or a time "
                   "limit"},

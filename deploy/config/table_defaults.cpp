@@ -99,8 +99,18 @@ bool has_chosen_optimizer(const swarm_options& o, swarm_use use) {
                             &edition_options::applied_default::key) > 0;
 }
 
-bool stops_on_validation(const swarm_options& o, swarm_use use) {
-  return learns_from_table(o, use) && table_in(o).validation_fraction > 0 && o.evaluation.every > 0;
+bool may_scale_decay(const swarm_options& o, swarm_use use) {
+  return has_chosen_optimizer(o, use) && !states_key(o, "strategy.weight_decay") &&
+         !states_key(o, "strategy.learning_rate");
+}
+
+bool may_scale_batch(const swarm_options& o, swarm_use use) {
+  return has_chosen_optimizer(o, use) && !states_key(o, "strategy.batch");
+}
+
+bool may_choose_length(const swarm_options& o, swarm_use use) {
+  return learns_from_table(o, use) && table_in(o).validation_fraction > 0 &&
+         o.rounds.max >= round_options().max && o.evaluation.every > 0;
 }
 
 }  // namespace starling::deploy

@@ -22,6 +22,8 @@ std::string topology_for_table(const swarm_options& o);
 bool may_choose_layers(const swarm_options& o, swarm_use use);
 bool may_choose_optimizer(const swarm_options& o, swarm_use use);
 bool has_chosen_optimizer(const swarm_options& o, swarm_use use);
-bool stops_on_validation(const swarm_options& o, swarm_use use);
+bool may_scale_decay(const swarm_options& o, swarm_use use);
+bool may_scale_batch(const swarm_options& o, swarm_use use);
+bool may_choose_length(const swarm_options& o, swarm_use use);
 
 }  // namespace starling::deploy

@@ -1,4 +1,5 @@
-// Fits a plane to examples in Armadillo matrices, and reads the model as matrices.
+// Fits a plane to examples in Armadillo matrices, and reads the model as matrices. Then it leaves
+// the scaling, the split and the model to Starling.
 //
 // Run:    ./matrices
 // Prints: the weights. Status 0 when they are those of the plane.
@@ -29,6 +30,11 @@ int main() {
   const arma::mat history = history_matrix(result);
   std::cout << "weights " << weights(0, 0) << " and " << weights(1, 0) << ", bias " << all(2)
             << ", loss " << history(49, 1) << '\n';
+
+  const arma::mat millimetres = 1000 * inputs + 5000;
+  const auto fitted = swarm_builder().edition(2).build().fit(to_table(millimetres, targets)).run();
+  std::cout << "error on the test rows " << fitted.held_out->rmse << '\n';
+  if (!fitted.diagnosis.empty() || fitted.held_out->rmse > 0.2) return 1;
 
   const bool views = all.memptr() == result.model.values().data() &&
                      weights.memptr() == all.memptr() &&

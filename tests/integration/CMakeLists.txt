@@ -145,6 +145,8 @@ if(TARGET starling)
     starling_script_test(${name} healing/python_test.py ${program} GROUP network)
     set_tests_properties(${name} PROPERTIES ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
   endif()
+  starling_script_test("integration: a path and a label give a model that carries its meaning"
+    tables_test.py ${program})
   starling_script_test("integration: hosts wait for what is slow, and explain what fails"
     connections_test.py ${program} GROUP slow)
   starling_script_test("integration: the privacy example learns more with a larger budget"

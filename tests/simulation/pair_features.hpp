@@ -33,6 +33,8 @@ inline const std::vector<feature> features_with_plug_ins{
      "swarm.nodes=14; model.kind=pretrained; model.folder=tests/conformance/gpt2/model; "
      "data.kind=text; data.path=tests/conformance/gpt2/text.txt; data.length=2; "
      "strategy.trainable=[]"},  // as above; split_run_test.cpp trains adapters
+    {"validation", "data.validation_fraction=0.2",
+     "data.kind=csv; data.path=tests/conformance/tables/visits.csv; data.reader=3"},
     {"shared_search", "objective.shared=true", "objective.kind=function; strategy.kind=pso",
      effect::report},
     {"agents", "radio.agents=[{name: lamp, port: native}]; radio.speed=100", "model.hidden=relu",

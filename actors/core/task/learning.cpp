@@ -19,6 +19,7 @@
 #include "optimizers/core/data/member_paths.hpp"
 #include "optimizers/core/data/partition.hpp"
 #include "optimizers/core/data/split.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/gradient/backdoor.hpp"
 #include "optimizers/core/machine/memory.hpp"
 #include "optimizers/core/metrics/held_out.hpp"
@@ -41,6 +42,18 @@ void check_sizes(const optimizers::data_split& data) {
                                     " features do not fit in " +
                                     std::to_string(set->inputs.size()) + " inputs");
   }
+}
+
+/// Few rows for each input call for a stronger prior.
+std::optional<strategy::gradient> fitted_to_data(std::optional<strategy::gradient> how,
+                                                 const optimizers::data_split& data) {
+  auto* adamw = how ? std::get_if<strategy::adamw>(&*how) : nullptr;
+  if (adamw == nullptr || !adamw->decay_follows_rows) return how;
+  const auto rows =
+      std::max<std::uint64_t>(data.schema ? data.schema->rows : data.train->size(), 1);
+  adamw->weight_decay =
+      std::min(30 * static_cast<float>(data.train->features) / static_cast<float>(rows), 10.0F);
+  return how;
 }
 
 /// What spoils an adversary's own data; empty where the attack leaves them alone. Also plans how a
@@ -241,7 +254,7 @@ void add_learners(prepared& out, const plug_ins& own) {
   require_memory_for_model(o, out.learned->dimension());
   if (own.check_size) own.check_size(out);
   run.initial = start_parameters(o, own, *out.learned);
-  const auto how = gradient_strategy(o);
+  const auto how = fitted_to_data(gradient_strategy(o), data);
   if (!how && !own.learner) {
     throw invalid_swarm("strategy.kind", "a swarm optimizer needs an objective");
   }

@@ -186,6 +186,10 @@ void add_work(std::vector<key>& all) {
       "Raise the batch size to a 64th of the node's examples, and at most to 1,024.", member,
       [](auto& s) -> decltype(&s.work.batch_follows_rows) { return &s.work.batch_follows_rows; }));
   all.push_back(held_key(
+      {"strategy.scale_decay", set_by::anybody, hold::on_resume, scope::training}, flag(),
+      "Instead of `strategy.weight_decay`, use 30 × inputs / rows of all sites, and at most 10.",
+      member, [](auto& s) -> decltype(&s.decay_follows_rows) { return &s.decay_follows_rows; }));
+  all.push_back(held_key(
       {"strategy.local_steps", set_by::anybody, hold::on_resume, scope::training},
       whole<std::size_t>(1, count_max),
       "The number of local steps per round; in reinforcement learning, environment steps.", member,

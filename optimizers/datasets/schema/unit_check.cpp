@@ -1,6 +1,7 @@
 #include "optimizers/datasets/schema/unit_check.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstddef>
 #include <iterator>
@@ -41,6 +42,26 @@ void collect_columns(const member_schema& site, columns_of_sites& into) {
   if (schema.classes.empty()) {
     add(schema.label, schema.inputs.size(), schema.target.offset, schema.target.factor);
   }
+}
+
+/// Whether two units in common use differ by e to this power. Beyond a factor of 8 any may.
+bool is_unit_factor(double logarithm, double error) {
+  // Miles, pounds, inches, feet, gallons, kilojoules, weeks, and millimetres of mercury.
+  constexpr std::array factors{1.609, 2.205, 2.54, 3.281, 3.785, 4.184, 7.0, 7.501};
+  return logarithm >= std::log(8.0) || std::ranges::any_of(factors, [&](double factor) {
+           return std::abs(logarithm - std::log(factor)) <= 0.1 + std::min(2 * error, 0.1);
+         });
+}
+
+/// Whether `own` is `celsius` in kelvins or degrees Fahrenheit.
+bool is_other_temperature(const column_moments& own, const column_moments& celsius) {
+  const auto fits = [&](double factor, double offset) {
+    const double mean = factor * celsius.mean + offset, deviation = factor * celsius.deviation;
+    return std::abs(own.mean - mean) <= std::max(deviation, 2.0) &&
+           own.deviation < 1.5 * deviation && deviation < 1.5 * own.deviation &&
+           std::abs(own.mean - celsius.mean) > 2 * deviation;
+  };
+  return fits(1, 273.15) || fits(1.8, 32);
 }
 
 /// "100" for 97: sampling hides that a factor is a power of ten.
@@ -96,16 +117,13 @@ std::vector<std::string> unit_remarks_of(const member_schema& own, const columns
 
 std::optional<scale_difference> compare_scales(const column_moments& own,
                                                const column_moments& other) {
-  constexpr double factor_min = 1.2;
-  constexpr double spread_factor_min = 1.5;
-  constexpr double deviations_apart_min = 6;
   const auto says_nothing = [](const column_moments& m) {
     return !(m.deviation > 0) || m.rows < 2;
   };
   const auto is_binary = [](const column_moments& m) {
     return m.deviation > 0.01 && are_zeros_and_ones(m.mean, m.deviation);
   };
-  if (says_nothing(own) || says_nothing(other) || (is_binary(own) && is_binary(other))) return {};
+  if (says_nothing(own) || says_nothing(other) || is_binary(own) || is_binary(other)) return {};
   const double spread = std::log(own.deviation / other.deviation);
   const double spread_error = std::sqrt(0.5 / own.rows + 0.5 / other.rows);
   // The squared standard error of the logarithm of the mean.
@@ -115,18 +133,22 @@ std::optional<scale_difference> compare_scales(const column_moments& own,
   if (own.mean * other.mean > 0) {
     const double level = std::log(own.mean / other.mean);
     const double level_error = std::sqrt(variance(own) + variance(other));
-    const bool differs =
-        std::abs(level) >= std::max(std::log(factor_min), standard_errors_min * level_error);
-    if (differs && spread / level >= 0.5) return scale_difference{own.mean / other.mean};
+    const double leeway = std::max(0.2, std::abs(level) / 6) + 2 * spread_error;
+    if (std::abs(level) >= standard_errors_min * level_error &&
+        is_unit_factor(std::abs(level), level_error) && std::abs(spread - level) <= leeway)
+      return scale_difference{own.mean / other.mean};
   }
-  const auto is_centred = [](const column_moments& m) { return std::abs(m.mean) < m.deviation; };
+  const auto is_centred = [](const column_moments& m) {
+    return std::abs(m.mean) < m.deviation * std::max(0.25, standard_errors_min / std::sqrt(m.rows));
+  };
   // Columns whose spread exceeds their mean often have heavy tails, and so a less certain spread.
-  const double spread_min = std::log(spread_factor_min) + standard_errors_min * spread_error;
-  if (is_centred(own) && is_centred(other) && std::abs(spread) >= spread_min) {
+  if (is_centred(own) && is_centred(other) &&
+      std::abs(spread) >= std::log(2.0) + standard_errors_min * spread_error &&
+      own.mean * other.mean * 100 < own.deviation * other.deviation) {
     return scale_difference{own.deviation / other.deviation};
   }
-  const double apart = std::abs(own.mean - other.mean) / std::max(own.deviation, other.deviation);
-  if (apart >= deviations_apart_min) return scale_difference{.shifted = true};
+  if (is_other_temperature(own, other) || is_other_temperature(other, own))
+    return scale_difference{.shifted = true};
   return std::nullopt;
 }
 

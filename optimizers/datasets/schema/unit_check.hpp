@@ -23,10 +23,10 @@ struct scale_difference {
   bool shifted = false;  ///< No factor explains it: the zero is another, as of °C and K.
 };
 
-/// Another population moves the mean and hardly the spread; another unit multiplies both. So this
-/// reports means that differ by a factor of 1.2 or more, beyond sampling error, where the spread
-/// follows; spreads that differ by 1.5 or more around zero; and ranges that are far from
-/// overlapping. Nothing for constants and for columns of 0 and 1.
+/// Another population moves the mean and the spread apart; another unit multiplies both alike. So
+/// this reports means that differ by the factor of a common unit or by more than 8, beyond sampling
+/// error, where the spread follows; spreads that differ by 2 or more around zero; and temperatures.
+/// Nothing for constants and for columns of 0 and 1.
 std::optional<scale_difference> compare_scales(const column_moments& own,
                                                const column_moments& other);
 

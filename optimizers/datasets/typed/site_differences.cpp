@@ -1,6 +1,7 @@
 #include "optimizers/datasets/typed/site_differences.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 
 #include "optimizers/datasets/columns/cell_parser.hpp"
@@ -54,13 +55,48 @@ std::vector<std::string> isolated_sites(const column_claims& column) {
   return lines;
 }
 
-std::vector<std::string> sites_in_other_units(const column_claims& column) {
+std::vector<site_column> moments_by_site(const column_claims& column) {
   std::vector<site_column> all;
   for (const auto& [site, said] : column.all()) {
     if (said->is(column_profile::has_moments))
       all.push_back({site->site, column.name(), moments_of(*site, *said)});
   }
-  return compare_column_units(all);
+  return all;
+}
+
+/// Whether two sites' means are more than a deviation apart, and no unit explains it. The sites
+/// then have different populations, in which any column may well be twice as large.
+bool shows_other_population(std::span<const site_column> all) {
+  if (all.size() < 2) return false;
+  const auto [low, high] =
+      std::ranges::minmax(all, {}, [](const auto& one) { return one.moments.mean; });
+  const auto &a = low.moments, &b = high.moments;
+  const double noise = 4 * std::sqrt(1 / a.rows + 1 / b.rows);
+  return b.mean - a.mean > std::max(1.0, noise) * std::max(a.deviation, b.deviation) &&
+         compare_column_units(all).empty();
+}
+
+bool spans_large_factor(std::span<const site_column> all) {
+  const auto [low, high] =
+      std::ranges::minmax(all, {}, [](const auto& one) { return one.moments.deviation; });
+  return high.moments.deviation >= 8 * low.moments.deviation;
+}
+
+void note_units(std::span<const column_claims> claims, const typed_schema& schema,
+                std::vector<std::string>& remarks, attributions& causes) {
+  std::vector<std::vector<site_column>> columns;
+  for (std::size_t i = 0; i < claims.size(); ++i) {
+    const auto& column = schema.columns[i];
+    if (column.type == column_type::number && column.use <= column_use::label)
+      columns.push_back(moments_by_site(claims[i]));
+  }
+  const bool are_other_people = std::ranges::any_of(columns, shows_other_population);
+  for (const auto& all : columns) {
+    if (all.size() < 2 || (are_other_people && !spans_large_factor(all))) continue;
+    for (auto& line : compare_column_units(all))
+      remarks.push_back(
+          attributed(causes, {run_cause::units_differ, all.front().name}, std::move(line)));
+  }
 }
 
 std::string departure_of(const site_profile& site, const column_profile& own,
@@ -101,13 +137,11 @@ void note_differences(std::span<const column_claims> claims, const typed_schema&
             "; a mapping gives a column its common name"});
     }
     if (column.use != column_use::input && column.use != column_use::label) continue;
-    if (column.type == column_type::category) {
+    if (column.type == column_type::category)
       note(run_cause::tables_differ, isolated_sites(claims[i]));
-    } else if (column.type == column_type::number &&
-               options.scale != starling::dataset::scaling::range) {
-      note(run_cause::units_differ, sites_in_other_units(claims[i]));
-    }
   }
+  if (options.scale != starling::dataset::scaling::range)
+    note_units(claims, schema, remarks, causes);
 }
 
 void note_departures(std::span<const site_profile> sites, const starling::dataset::csv& options,

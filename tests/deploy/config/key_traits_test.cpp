@@ -25,7 +25,9 @@ bool is_later(const deploy::key& one) {
              "aggregation.derive_radius exchange.flush exchange.send_ahead hosts.through_root "
              "hosts.continue_with hosts.sparse checkpoint.automatic topology.neighbours "
              "objective.command objective.variables objective.constraints objective.evaluations "
-             "objective.time_limit objective.target objective.shared",
+             "objective.time_limit objective.target objective.shared data.group "
+             "data.validation_fraction data.detect_regression strategy.scale_batch "
+             "strategy.scale_decay",
              one.path);
 }
 

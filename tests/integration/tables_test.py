@@ -1,0 +1,194 @@
+#!/usr/bin/python3
+"""A path and a label give a good model, which carries the meaning of its table.
+
+Usage: tables_test.py STARLING
+"""
+import csv
+import io
+import json
+import pathlib
+import random
+import struct
+import sys
+import unittest
+
+import hosts
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parent / "clusters"))
+import runs  # noqa: E402
+
+SAMPLES = pathlib.Path(__file__).resolve().parents[1] / "conformance/tables"
+CODES = {True: "044054006", False: "38341003"}
+
+
+def patients(count, mean_age, seed):
+    draw = random.Random(seed)
+    for _ in range(count):
+        age, sugar = round(draw.gauss(mean_age, 12)), round(draw.gauss(6, 1.5), 2)
+        smoker = draw.random() < 0.3
+        yield age, sugar, smoker, draw.choice(["A", "B"]), CODES[age + 8 * smoker > 60]
+
+
+def plain(rows):
+    return "age,sugar,smoker,ward,diagnosis\n" + "".join(
+        f"{a},{s},{'yes' if k else 'no'},{w},{y}\n" for a, s, k, w, y in rows)
+
+
+def german(rows):
+    return "Diagnosis;Ward;Smoker;Sugar;Age\n" + "".join(
+        f"{y};{w};{str(k).upper()};{str(s).replace('.', ',')};{a}\n" for a, s, k, w, y in rows)
+
+
+def tabbed(rows):
+    return "age\tsugar\tsmoker\tward\tdiagnosis\r\n" + "".join(
+        f"{a}.0\t{'NA' if i % 9 == 0 else s}\t{int(k)}\t{w.lower()}\t{y}\r\n"
+        for i, (a, s, k, w, y) in enumerate(rows))
+
+
+def random_labels(count):
+    draw = random.Random(1)
+    return ",".join(f"x{i}" for i in range(30)) + ",y\n" + "".join(
+        "".join(f"{draw.gauss(0, 1):.3f}," for _ in range(30)) + draw.choice("np") + "\n"
+        for _ in range(count))
+
+
+SITES = {"north": plain(patients(900, 48, 1)), "south": german(patients(400, 70, 2)),
+         "west": tabbed(patients(40, 60, 3))}
+NEW_ROWS = list(patients(400, 58, 4))
+MEMORISE = ("--set=strategy.kind=adam", "--set=strategy.learning_rate=0.01",
+            "--set=rounds.patience=0")
+
+
+class Tables(runs.Workplace):
+    def train(self, data, *flags, edition=2, report="run", status=0):
+        self.write("t.yaml", {"swarm": {"edition": edition}, "data": data})
+        return self.call("run", "t.yaml", "--report", report, *flags, status=status)
+
+    def predictions(self, model, table="new.csv"):
+        self.write("new.csv", plain(NEW_ROWS))
+        self.call("predict", model, table, "-o", "predicted.csv")
+        text = (self.folder / "predicted.csv").read_text("utf-8")
+        return [row["predicted"] for row in csv.DictReader(io.StringIO(text))]
+
+    def assert_good(self, predicted):
+        right = sum(one == row[-1] for one, row in zip(predicted, NEW_ROWS))
+        self.assertGreater(right / len(NEW_ROWS), 0.95)
+
+    def start_hosts(self, swarm, tables, status=0):
+        swarm["hosts"] = {"list": [{"name": name, "address": f"127.0.0.1:{port}"}
+                                   for name, port in zip(tables, hosts.free_ports(len(tables)))]}
+        self.write("hosts.yaml", swarm)
+        self.call("provision", "hosts.yaml", "-o", "hosts")
+        for name, text in tables.items():
+            self.write(f"hosts/{name}/" + swarm["data"]["path"].replace("{host}", name), text)
+        return [self.ends(one, status)
+                for one in [self.start(f"hosts/{name}/start.sh") for name in tables]]
+
+    def test_three_hosts_with_one_file_name_and_three_dialects(self):
+        swarm = {"swarm": {"edition": 2}, "data": {"path": "patients.csv", "label": "diagnosis"}}
+        for said in self.start_hosts(swarm, SITES):
+            self.assertIn("the label, with 2 classes", said)
+        predicted = [self.predictions(f"hosts/{name}/report") for name in SITES]
+        self.assertEqual(predicted, predicted[:1] * 3)
+        self.assert_good(predicted[0])
+        records = [self.result(f"hosts/{name}/report")["result_record"] for name in SITES]
+        self.assertRegex(records[0]["protections"], "table schema [0-9a-f]{64}")
+        self.assertEqual(len(records[2]["signatures"]), 3)
+        for name, text in SITES.items():
+            self.write(f"folder/{name}.csv", text)
+        self.train({"path": "folder", "label": "diagnosis"})
+        self.assertEqual(self.result("run")["model_hash"], records[0]["model_hash"])
+
+    def test_hosts_of_edition_1_take_reader_3_together_where_reader_2_is_wrong(self):
+        swarm = {"swarm": {"nodes": 3}, "topology": {"kind": "mesh"}, "model": {"kind": "softmax"},
+                 "data": {"kind": "csv", "path": "{host}.csv", "label": "diagnosis"}}
+        for said in self.start_hosts(swarm, SITES):
+            self.assertIn("reader 2 would change the texts of its classes", said)
+        self.assert_good(self.predictions("hosts/west/report"))
+
+    def test_the_report_begins_with_the_table_and_survives_redrawing(self):
+        said = self.train({"path": str(SAMPLES / "visits.csv"), "label": "stage"})
+        self.assertIn("'came': date, in days", said)
+        columns = {one["name"]: one for one in self.result("run")["table"]["columns"]}
+        self.assertEqual(columns["patient_id"]["use"], "group")
+        page = (self.folder / "run/report.html").read_text("utf-8")
+        self.assertLess(page.index("for always naming the commonest class"),
+                        page.index('<div class="tiles">'))
+        self.call("report", "run")
+        self.assertEqual((self.folder / "run/report.html").read_text("utf-8"), page)
+
+    def test_a_regression_that_is_worse_than_the_mean_says_so(self):
+        draw = random.Random(1)
+        self.write("r.csv", ",".join(f"x{i}" for i in range(41)) + "\n" + "".join(
+            ",".join(f"{draw.gauss(0, 1):.3f}" for _ in range(41)) + "\n" for _ in range(60)))
+        said = self.train({"kind": "csv", "path": "r.csv", "regression": True},
+                          "--set=swarm.nodes=1", "--set=model.kind=linear", edition=1)
+        self.assertIn("worse than always predicting the mean", said)
+        self.assertIn("worse than always", self.result("run")["diagnosis"])
+        self.assertIn('class="badge failed"', (self.folder / "run/report.html").read_text("utf-8"))
+
+    def test_random_labels_stay_at_chance_after_added_rows_and_another_seed(self):
+        self.write("t.csv", random_labels(1000))
+        self.train({"path": "t.csv", "label": "y"}, *MEMORISE)
+        self.write("t.csv", random_labels(1050))
+        self.train({"path": "t.csv", "label": "y"}, *MEMORISE, "--set=swarm.seed=99",
+                   "--start-from=run", report="more")
+        self.assertLess(self.result("more")["accuracy"], 0.65)
+        everything = self.call("evaluate", "run", "t.csv")
+        self.assertRegex(everything, r"accuracy [89]\d")
+        self.assertIn("these figures include trained rows", everything)
+        self.assertRegex(self.call("evaluate", "run", "t.csv", "--held-out"), r"accuracy [345]\d")
+
+    def test_the_test_rows_decide_nothing(self):
+        self.write("t.csv", SITES["north"])
+        self.train({"path": "t.csv", "label": "diagnosis"})
+        result = self.result("run")
+        judged = json.loads(self.call("evaluate", "run", "t.csv", "--held-out", "--json"))
+        self.assertEqual(judged["examples"], result["table"]["test_rows"])
+        self.assertAlmostEqual(judged["accuracy"], result["accuracy"])
+        best = min(one["loss"] for one in result["per_round"] if one["loss"] is not None)
+        self.assertAlmostEqual(result["metrics"]["validation_loss"], best)
+        self.assertNotAlmostEqual(result["loss"], best)
+
+    def test_a_later_run_inherits_the_cohort_and_names_a_new_category(self):
+        self.write("t.csv", SITES["north"])
+        self.train({"path": "t.csv", "label": "diagnosis", "where": "age >= 50"})
+        self.write("t.csv", SITES["north"] + "70,5.0,no,C,044054006\n" * 20)
+        said = self.train({"path": "t.csv"}, "--start-from=run", report="more")
+        self.assertIn("data.where is age >= 50", said)
+        self.assertIn("'ward' has values that the model does not know: 'C'", said)
+        said = self.train({"path": "t.csv", "label": "ward"}, "--start-from=run", report="other",
+                          status=2)
+        self.assertIn("the label of the earlier training, 'diagnosis'", said)
+
+    def test_a_resumed_run_has_the_bits_of_a_whole_one(self):
+        self.write("t.csv", SITES["south"])
+        data = {"path": "t.csv", "label": "diagnosis"}
+        flags = "--set=checkpoint.every=50", "--set=checkpoint.path=state", "--set=strategy.t_max=200"
+        self.train(data, *flags, report="whole")
+        self.train(data, *flags, "--set=rounds.max=100")
+        self.train(data, *flags, "--resume=state")
+        self.assertEqual(self.result("run")["model_hash"], self.result("whole")["model_hash"])
+
+    def test_a_stored_model_and_its_export_keep_their_meaning(self):
+        table = SAMPLES / "visits.csv"
+        expected = (SAMPLES / "schema1.predicted").read_text("utf-8").split()
+        self.call("export", SAMPLES / "schema1.safetensors", "-o", "model.onnx")
+        for model in SAMPLES / "schema1.safetensors", "model.onnx":
+            self.assertEqual(self.predictions(model, table), expected)
+        content = (SAMPLES / "schema1.safetensors").read_bytes()
+        header = json.loads(content[8:8 + struct.unpack("<Q", content[:8])[0]])
+        self.assertEqual(json.loads(header["__metadata__"]["table_schema"])["version"], 1)
+
+    def test_a_set_key_keeps_the_other_defaults(self):
+        self.write("t.csv", SITES["north"])
+        self.write("t.yaml", {"swarm": {"edition": 2}, "data": {"path": "t.csv"},
+                              "strategy": {"class_weights": "balanced", "batch": 32}})
+        printed = self.call("config", "t.yaml", "--print")
+        for line in "kind: adamw", "class_weights: balanced", "batch: 32", "nodes: 1":
+            self.assertIn(line, printed)
+
+
+if __name__ == "__main__":
+    Tables.starling = pathlib.Path(sys.argv.pop(1)).resolve()
+    unittest.main(verbosity=2)
