@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <vector>
 
+#include "deploy/modules/scripts/script_table.hpp"
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"
 #include "deploy/python/options_driver.hpp"
@@ -33,10 +34,22 @@ object load_data(const object& arguments) {
   return tuple_of(arrays_of(*data->train), data->test ? arrays_of(*data->test) : object());
 }
 
+object read_table(const object& arguments) {
+  const deploy::table_source source{{.path = arguments[0].as_text()}};
+  const auto table = [&source] {
+    const gil_release unlocked;
+    return deploy::read_script_table(source);
+  }();
+  for (const auto& remark : table.causes)
+    object::import("warnings").attribute("warn")(remark.first);
+  return to_bytes(std::as_bytes(std::span(table.bytes)));
+}
+
 }  // namespace
 
 PyMethodDef* data_functions() {
-  static PyMethodDef functions[] = {function_entry<load_data>("load_data"), {}};
+  static PyMethodDef functions[] = {
+      function_entry<load_data>("load_data"), function_entry<read_table>("read_table"), {}};
   return functions;
 }
 

@@ -84,6 +84,26 @@ void warn_of_data(warning_rows& rows) {
                   }});
 }
 
+bool script_has_table(facts f) {
+  return f.options.script.enabled() && std::holds_alternative<dataset::csv>(f.options.data);
+}
+
+void warn_without_library_model(warning_rows& rows) {
+  constexpr feature without_table{
+      own_strategies.text, [](facts f) { return own_strategies.holds(f) && !script_has_table(f); }};
+  for (const feature& other : {objective_function, without_table}) {
+    rows.push_back(
+        {{"model.*, data.*, evaluation.samples, evaluation.threshold, evaluation.positive"},
+         other,
+         "Starling holds no model and no data"});
+  }
+  rows.push_back({{"model.*, data.test_fraction, data.validation_fraction, data.group, "
+                   "data.regression, data.scale, data.given, data.shape, data.partition.*, "
+                   "evaluation.samples, evaluation.threshold, evaluation.positive"},
+                  {"a script and data.kind: csv", script_has_table},
+                  "the script gets the whole table, and has its own model"});
+}
+
 void warn_of_rounds(warning_rows& rows) {
   rows.push_back(
       {{"rounds.staleness_max, rounds.staleness_exponent, aggregation.weights.staleness"},
@@ -167,12 +187,7 @@ void warn_of_evaluation(warning_rows& rows) {
   rows.push_back({{"rounds.until_accuracy"},
                   {"data.regression", targets_are_numbers},
                   "a regression has no accuracy"});
-  for (const feature& other : {objective_function, own_strategies}) {
-    rows.push_back(
-        {{"model.*, data.*, evaluation.samples, evaluation.threshold, evaluation.positive"},
-         other,
-         "Starling holds no model and no data"});
-  }
+  warn_without_library_model(rows);
 }
 
 void warn_of_strategies(warning_rows& rows) {

@@ -21,22 +21,10 @@ namespace starling::actors {
 
 namespace {
 
-/// Returns the address: a file in `folder`, or else a fresh abstract one, which leaves nothing
-/// behind.
-std::string listen_for_script(const descriptor& listener, const std::string& folder) {
-  static std::atomic<unsigned> sockets = 0;
-  auto file = folder.empty() ? "" : folder + '/' + std::to_string(++sockets);
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  const auto length =
-      sizeof address.sun_family + file.copy(address.sun_path, sizeof address.sun_path - 1);
-  auto* const generic = reinterpret_cast<sockaddr*>(&address);
-  socklen_t size = sizeof address;
-  if (::bind(listener.number(), generic, static_cast<socklen_t>(length)) != 0 ||
-      ::listen(listener.number(), 8) != 0 || ::getsockname(listener.number(), generic, &size) != 0)
-    throw std::runtime_error(std::string("no socket for a script: ") + std::strerror(errno));
-  if (!file.empty()) return file;
-  return {address.sun_path + 1, size - offsetof(sockaddr_un, sun_path) - 1};
+/// A site sets this variable. An abstract address does not reach into its sandbox.
+nlohmann::json site_sandbox() {
+  const char* given = std::getenv("_STARLING_SANDBOX");
+  return nlohmann::json::parse(given != nullptr ? given : "{}");
 }
 
 std::string interpreter_of(const script_options& how) {
@@ -85,6 +73,24 @@ std::vector<std::string> without_rank_variables() {
 
 }  // namespace
 
+std::string listen_for_script(descriptor& listener) {
+  static std::atomic<unsigned> sockets = 0;
+  const auto folder = site_sandbox().value("sockets", "");
+  const auto file = folder.empty() ? "" : folder + '/' + std::to_string(++sockets);
+  listener = descriptor(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  const auto length =
+      sizeof address.sun_family + file.copy(address.sun_path, sizeof address.sun_path - 1);
+  auto* const generic = reinterpret_cast<sockaddr*>(&address);
+  socklen_t size = sizeof address;
+  if (::bind(listener.number(), generic, static_cast<socklen_t>(length)) != 0 ||
+      ::listen(listener.number(), 8) != 0 || ::getsockname(listener.number(), generic, &size) != 0)
+    throw std::runtime_error(std::string("no socket for a script: ") + std::strerror(errno));
+  if (!file.empty()) return file;
+  return {address.sun_path + 1, size - offsetof(sockaddr_un, sun_path) - 1};
+}
+
 void script_group::fail(const script_failure& why) {
   const std::scoped_lock lock(mutex_);
   if (!failure_) failure_ = why;
@@ -105,13 +111,9 @@ script_process::script_process(const script_options& how, nlohmann::json place, 
                                std::shared_ptr<script_group> group)
     : name_(how.file.filename().string() + " of node " + place.at("number").dump()),
       python_(interpreter_of(how)),
-      group_(std::move(group)),
-      listener_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)) {
+      group_(std::move(group)) {
   constexpr std::size_t line_max = 16 << 20;  // a layout names every tensor
-  // A site sets this variable. An abstract address does not reach into its sandbox.
-  const char* given = std::getenv("_STARLING_SANDBOX");
-  const auto sandbox = nlohmann::json::parse(given != nullptr ? given : "{}");
-  place["socket"] = listen_for_script(listener_, sandbox.value("sockets", ""));
+  place["socket"] = listen_for_script(listener_);
   std::vector<std::string> words{
       "env",
       "_STARLING_NODE=" + place.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
@@ -124,7 +126,7 @@ script_process::script_process(const script_options& how, nlohmann::json place, 
                   "--nproc-per-node=" + std::to_string(how.ranks)});
   }
   words.insert(words.end(), {"-m", "starling._script"});
-  const auto isolation = sandbox.value("command", std::vector<std::string>());
+  const auto isolation = site_sandbox().value("command", std::vector<std::string>());
   words.insert(words.begin(), isolation.begin(), isolation.end());
   link_.emplace(words, process_link::options{name_, how.answer_within, line_max,
                                              [all = group_] { return all->is_cancelled(); }});

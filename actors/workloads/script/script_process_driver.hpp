@@ -20,6 +20,10 @@ struct script_crash : script_failure {
   std::string summary;  ///< One line, without the traceback.
 };
 
+/// Opens a socket that a script can reach, and returns its address: a file in a site's sandbox, or
+/// else a fresh abstract name, which leaves nothing behind.
+std::string listen_for_script(descriptor& listener);
+
 /// What the scripts of one run share.
 class script_group {
  public:

@@ -6,6 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include "deploy/config/document.hpp"
+#include "deploy/config/key.hpp"
+#include "optimizers/core/data/member_paths.hpp"
 
 namespace starling::deploy {
 
@@ -32,7 +34,8 @@ std::vector<std::string> sites_in(const std::filesystem::path& folder) {
   std::vector<std::string> places;
   std::error_code unreadable;
   for (const auto& entry : std::filesystem::directory_iterator(folder, unreadable)) {
-    if (!entry.path().filename().string().starts_with('.'))
+    if (!entry.path().filename().string().starts_with('.') &&
+        !optimizers::is_mapping_file(entry.path()))
       places.push_back(absolute(entry.path()));
   }
   std::ranges::sort(places);
@@ -61,9 +64,12 @@ std::string add_rehearsal(const std::string& given, const node& document, overri
     return "'" + folder + "' is not a folder with a file or a folder for each site";
   add_default("swarm.nodes", std::to_string(sites.size()));
   add_default("topology.kind", "star");
-  if (value_of("script.file") || !value_of("script").value_or("").empty()) {
-    all.push_back({"script.data", list_text(sites), "--data"});
-  } else {
+  const bool has_script = value_of("script.file") || !value_of("script").value_or("").empty();
+  if (has_script) all.push_back({"script.data", list_text(sites), "--data"});
+  const auto describes_data = [&](const key& one) {
+    return one.chooser == "data.kind" && value_of(one.path);
+  };
+  if (!has_script || std::ranges::any_of(keys(), describes_data)) {
     add_default("data.kind", "csv");
     all.push_back({"data.path", folder, "--data"});
   }

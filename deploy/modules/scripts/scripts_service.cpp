@@ -13,6 +13,7 @@
 #include "deploy/library/service/registry.hpp"
 #include "deploy/library/start_exchange_driver.hpp"
 #include "deploy/modules/scripts/script_places.hpp"
+#include "deploy/modules/scripts/table_server_driver.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
 
@@ -53,10 +54,16 @@ class scripts_service final : public run_service {
       wishes.tell(run_news::kind::remark, "node " + places_[i].at("number").dump() + " has " +
                                               places_[i].at("data_path").get<std::string>());
     }
+    tables_.emplace(options, wishes, places_, group_);
     for (const auto& place : places_) scripts_.push_back({supervise(place, options.supervision)});
     if (wishes.host) wishes.host->data.clear();  // it is the scripts' to read
-    agree_on_start(options);
-    for (auto& script : scripts_) start(script, own);
+    try {
+      agree_on_start(options);
+      for (auto& script : scripts_) start(script, own);
+    } catch (const std::exception&) {
+      if (const auto first = group_->failure()) throw *first;  // such as an unreadable table
+      throw;
+    }
     own.lone_clients = [this](messages::node_id node) { return lone_member(node); };
     if (wishes.start_from) own.start_notes = modules().notes_of_model(*wishes.start_from);
     wishes.start_from.reset();
@@ -83,6 +90,7 @@ class scripts_service final : public run_service {
     }
     if (!result.succeeded()) group_->cancel();
     report_restarts(result);
+    if (result.succeeded()) tables_->warn_of_unread_tables(result);
     if (auto text = bounded_figures_warning(result); !text.empty())
       result.warn(run_cause::result_warning, std::move(text));
   }
@@ -291,6 +299,7 @@ class scripts_service final : public run_service {
   std::mutex mutex_;
   std::vector<std::string> warnings_;  // guarded by mutex_
   std::shared_ptr<actors::script_group> group_;
+  std::optional<table_server> tables_;
   std::vector<actors::started_script> scripts_;  ///< As `places_`.
   actors::payload start_;  ///< The first node's model, in the package's format.
   bool is_late_ = false;   ///< The other hosts are running already.

@@ -20,6 +20,8 @@ from starling._members.returns import triple
 from starling._script import link
 from starling._script.clients import ArrayClient, Evaluate, ScriptClient
 from starling._script.session import Session
+from starling._script.table import read_table
+from starling.client import Array
 
 __all__ = ["Node", "Place", "Round", "attach", "this_node"]
 
@@ -29,7 +31,8 @@ class Place:
 
     Attributes:
         data_path: The node's file or folder, from `--data` or from its site; None without one.
-            A script that runs alone finds the variable STARLING_DATA here.
+            A script that runs alone finds the variable STARLING_DATA here. The file is raw: for a
+            table, use `table`.
         index: Which of the nodes with this `data_path` it is, from 0.
         count: How many nodes have this `data_path`. A site's only node has all of its data, so
             `index` is 0 and `count` is 1 there.
@@ -50,6 +53,23 @@ class Place:
         self.nodes: int = given.get("nodes", 1)
         self.seed: int = given.get("seed", 0)
         self.config: dict[str, Any] = given.get("config", {})
+
+    def table(self) -> dict[str, Array]:
+        """Returns the columns of the node's table, as statistics read them.
+
+        The site's format, mapping and unit factors apply, and so do `data.variables`,
+        `data.columns`, `data.derive` and `data.where`. All nodes with the same `data_path` get all
+        of its rows. `pandas.DataFrame(node.table())` makes a data frame of them.
+
+        Returns:
+            An array for each column's name. Numbers are float64, with NaN for a missing one. Dates
+            are datetime64[D], with NaT. Texts are `str` objects, with None.
+
+        Raises:
+            RuntimeError: The node has no data, or its host cannot read it and ends the run.
+            ValueError: The script runs alone, and the table cannot be read.
+        """
+        return read_table(link.place() or {}, self.data_path)
 
 
 class Round:
@@ -158,7 +178,7 @@ class Node(Place):
 
 
 def this_node() -> Place:
-    """Returns the node's data path and settings, for a script that needs them before `attach`."""
+    """Returns the node's data and settings, for a script that needs them before `attach`."""
     return Place()
 
 

@@ -23,11 +23,24 @@ def place() -> dict[str, Any] | None:
     return dict(json.loads(text)) if text else None
 
 
+def open_socket(address: str) -> socket.socket:
+    """An address with a slash is a path. It may be longer than a socket's address can be."""
+    connection = socket.socket(socket.AF_UNIX)
+    if "/" not in address:
+        connection.connect("\0" + address)
+        return connection
+    file = os.open(address, os.O_PATH)
+    try:
+        connection.connect(f"/proc/self/fd/{file}")
+    finally:
+        os.close(file)
+    return connection
+
+
 def connect(address: str) -> None:
     global _socket, _reader
-    _socket = socket.socket(socket.AF_UNIX)
+    _socket = open_socket(address)
     _socket.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 4 << 20)
-    _socket.connect(address if "/" in address else "\0" + address)
     _reader = _socket.makefile("rb")
     os.register_at_fork(after_in_child=_forget)
 
