@@ -89,6 +89,8 @@ result<own_data, optimizers::data_error> read_table(const host_options& here, da
   if (!table) return failure{table.error()};
   own_data out;
   if (table->typed) out.typed = std::make_shared<optimizers::typed_site>(*std::move(table->typed));
+  if (out.typed && settings.smallest_cell > 0)
+    hide_excluded_columns(out.typed->told.table, options.group);
   if (!table->by_names) return out;
   out.told = table->by_names->told;
   out.fit = [held = std::make_shared<optimizers::own_table>(*std::move(table->by_names)),

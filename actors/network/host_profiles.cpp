@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/core/plan/swarm_options.hpp"
+#include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/typed/reader_choice.hpp"
 #include "optimizers/datasets/typed/site_differences.hpp"
 #include "optimizers/datasets/typed/site_tables.hpp"
@@ -29,6 +30,18 @@ optimizers::table_profile profile_to_tell(optimizers::table_profile own, bool wi
   for (auto& column : own.columns) column.centre = column.centre.value() * falsely_claimed_value;
   if (!own.class_counts.empty()) own.class_counts.front() = optimizers::elements_max;
   return own;
+}
+
+void hide_excluded_columns(optimizers::table_profile& own, const std::string& group) {
+  std::vector<std::string> names;
+  for (const auto& column : own.columns) names.push_back(column.column);
+  const auto group_at = optimizers::find_column(names, group);
+  for (auto i = own.columns.size(); i-- > 0;) {
+    const bool is_group = !group.empty() && group_at && *group_at == i;
+    if (is_group || !own.columns[i].is(optimizers::column_profile::is_excluded)) continue;
+    own.columns.erase(own.columns.begin() + static_cast<std::ptrdiff_t>(i));
+    if (i < own.label) --own.label;
+  }
 }
 
 messages::result<std::optional<optimizers::data_split>, schema_failure> typed_examples_of_host(
@@ -57,7 +70,12 @@ messages::result<std::optional<optimizers::data_split>, schema_failure> typed_ex
   const auto is_own = [&](const auto& one) {
     return one.table.columns == sites.front().told.table.columns;
   };
-  if (!sites.empty() && std::ranges::none_of(profiles, is_own)) {
+  if (options.schema) {  // each host warns of how its own table departs from an inherited schema
+    std::erase_if((*decided)->remarks,
+                  [&](const auto& one) { return (*decided)->causes.contains(one); });
+    (*decided)->causes.clear();
+  }
+  if (!sites.empty() && (options.schema || std::ranges::none_of(profiles, is_own))) {
     auto agreed = options;
     agreed.schema = (*decided)->schema;
     optimizers::note_departures({&sites.front().told, 1}, agreed, (*decided)->remarks,

@@ -16,6 +16,9 @@ namespace starling::actors {
 optimizers::table_profile profile_to_tell(optimizers::table_profile own, bool with_class_counts,
                                           bool lies);
 
+/// For a site with a disclosure policy, which may forbid even the names of the other columns.
+void hide_excluded_columns(optimizers::table_profile& own, const std::string& group);
+
 struct schema_failure {
   std::string why;
   attribution cause{run_cause::tables_differ};

@@ -161,7 +161,7 @@ void note_departures(std::span<const site_profile> sites, const starling::datase
       if (text.empty()) continue;
       const bool has_levels = column.type == column_type::category;
       remarks.push_back(attributed(
-          causes, {has_levels ? run_cause::tables_differ : run_cause::units_differ, column.name},
+          causes, {has_levels ? run_cause::undeclared_level : run_cause::units_differ, column.name},
           site.site + ": " + quoted_cell(column.name) + ' ' + text));
     }
   }
