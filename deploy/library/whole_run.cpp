@@ -1,4 +1,5 @@
 #include "deploy/library/whole_run.hpp"
+#include "deploy/library/extension/start_inputs.hpp"
 
 #include <algorithm>
 #include <new>
@@ -240,6 +241,7 @@ void whole_run::prepare_training(actors::plug_ins own) {
   }
   memory_ = actors::memory_guard(wishes_.host ? wishes_.host->name : "");
   own.check_size = [&](const actors::prepared& known) {
+    if (own.start && own.start_notes) require_known_levels(*own.start_notes, known.data);
     memory_.require_fit(known.run, actors::workload_of(known, own), optimizers::usable_cores());
   };
   if (wishes_.host) {

@@ -26,7 +26,7 @@ constexpr auto cause_texts = std::to_array<cause_text>({
     {run_cause::ambiguous_number, "ambiguous_number",
      "a column has no plain numbers: declare its words, or have the site set `decimal`"},
     {run_cause::undeclared_level, "undeclared_level",
-     "a column has a category that the plan does not declare"},
+     "a column has a category that the plan does not declare, or the model does not know"},
     {run_cause::not_a_date, "not_a_date", "a column has no dates in the declared order"},
     {run_cause::not_finite, "not_finite", "a derived column has no finite value in some row"},
     {run_cause::too_many_classes, "too_many_classes",
