@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "actors/federation/format/pooled_scores.hpp"
+#include "actors/federation/format/trained_rows.hpp"
 #include "messages/text/printable.hpp"
 
 namespace starling::actors::federation {
@@ -118,7 +119,8 @@ checked_results check_results(const run_plan& plan, const std::map<std::string, 
   checked_results found;
   std::map<names, names> signers;  // by the sites that they say took part
   for (const auto& [site, document] : documents) {
-    const auto& result = found.by_site[site] = plan.signed_by_site("site result 1", site, document);
+    auto& result = found.by_site[site] = plan.signed_by_site("site result 1", site, document);
+    if (plan.kind == "evaluation") label_evaluation_of_old_release(result);
     plan.require_selection(result.sites);
     require_files(result.files);
     require(problem_of(result.sums).empty(), site + " has signed malformed arrays");

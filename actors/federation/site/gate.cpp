@@ -4,6 +4,9 @@
 #include <cmath>
 
 #include "actors/federation/site/score_gate.hpp"
+#include "actors/federation/site/site_findings.hpp"
+#include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
 
 namespace starling::actors::federation {
@@ -28,7 +31,8 @@ using terms_ref = const release_terms&;
 constexpr std::array<release_rule, 17> release_rules{{
     {release::model, trains, "this site's final model, if at least SITES sites have contributed"},
     {release::description, [](terms_ref t) { return t.kind == "training" && !t.is_private; },
-     "its columns' names and scaling, and their categories of at least CELL rows"},
+     "its columns' names, types and scaling, their categories of at least CELL rows, and the "
+     "number of rows of all sites"},
     {release::tables, [](terms_ref t) { return t.kind == "statistics"; },
      "from the first site, the results"},
     {release::files, [](terms_ref t) { return t.kind == "flower"; },
@@ -85,13 +89,16 @@ std::string in_public_words(const attribution& why, const release_terms& terms) 
 void release_warnings(const std::vector<attribution>& all, const release_terms& terms,
                       site_result& into) {
   for (const auto& why : all) {
-    const auto note =
-        why.cause == run_cause::unspecified ? "its log has warnings" : in_public_words(why, terms);
-    if (((terms.is_private || terms.is_masked) && !keeps_privacy(why.cause)) ||
-        std::ranges::count(into.notes, note) > 0)
-      continue;
+    std::string note(sentence_of_finding(why));
+    const bool is_finding = !note.empty();
+    if (!is_finding && (terms.is_private || terms.is_masked) && !keeps_privacy(why.cause)) continue;
+    if (!is_finding)
+      note = why.cause == run_cause::unspecified ? "its log has warnings"
+                                                 : in_public_words(why, terms);
+    if (std::ranges::count(into.notes, note) > 0) continue;
     into.notes.push_back(note);
-    into.warnings.push_back({std::string(to_string(why.cause)), named_subject(why, terms)});
+    into.warnings.push_back(
+        {std::string(to_string(why.cause)), is_finding ? why.subject : named_subject(why, terms)});
   }
 }
 
@@ -261,8 +268,13 @@ std::string release_model(const std::string& bytes) {
                                        "table_variables"});
   auto model = optimizers::from_safetensors(bytes);
   if (!model) throw std::runtime_error(model.error());
+  // Only with a typed schema are all sites of a release that lets these leave, as equal files need.
+  constexpr auto with_schema = std::to_array<std::string_view>(
+      {optimizers::schema_key, optimizers::reader_key, "table_where"});
+  const bool is_typed = model->metadata.contains(optimizers::schema_key);
   std::erase_if(model->metadata, [&](const auto& entry) {
-    return std::ranges::count(may_be_released, entry.first) == 0;
+    return std::ranges::count(may_be_released, entry.first) == 0 &&
+           !(is_typed && std::ranges::count(with_schema, entry.first) > 0);
   });
   return optimizers::to_safetensors(model->parameters.values(), model->layout, model->metadata);
 }

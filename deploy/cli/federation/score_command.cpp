@@ -1,6 +1,8 @@
 // The process in which a site evaluates a submitted model.
 #include <cmath>
+#include <iostream>
 
+#include "actors/federation/site/site_findings.hpp"
 #include "actors/federation/site/site_scores.hpp"
 #include "actors/privacy/ledger/ledger_file_driver.hpp"
 #include "deploy/cli/federation/federation_commands.hpp"
@@ -9,16 +11,22 @@
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/report/held_out/judgement_report.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
+#include "deploy/server/federation/plan/table_settings.hpp"
+#include "deploy/server/federation/site/model_origin_driver.hpp"
 #include "deploy/server/federation/site/run_files_driver.hpp"
 #include "messages/security/stream/fresh_key_driver.hpp"
+#include "messages/text/printable.hpp"
 #include "messages/types/attributed_error.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/scaling.hpp"
 #include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/datasets/columns/reader_comparison.hpp"
 #include "optimizers/datasets/declared/declared_table.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
+#include "optimizers/inference/inputs/table_misfits.hpp"
 #include "optimizers/inference/model_examples.hpp"
+#include "optimizers/inference/unseen_rows.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 #include "optimizers/privacy/accounting/calibration.hpp"
 
@@ -81,23 +89,99 @@ optimizers::dataset rows_one_by_one(const optimizers::trained_model& model, data
   return rows;
 }
 
-optimizers::dataset rows_to_score(const optimizers::trained_model& model,
-                                  const swarm_options& options, std::size_t smallest_cell) {
-  optimizers::examples_source from{*optimizers::path_of(options.data)};
-  if (const auto* table = std::get_if<dataset::csv>(&options.data)) {
-    if (options.privacy.enabled()) return rows_one_by_one(model, *table);
-    from.written = *table;
-    from.written.smallest_cell = smallest_cell;
-  }
-  if (const auto* arrays = std::get_if<dataset::npz>(&options.data)) from.arrays = arrays->arrays;
+void warn_researcher(const attribution& why, const std::string& text) {
+  std::cerr << "warning: " << messages::printable(text) << '\n';
+  emit_event({.what = run_event::kind::warning, .why = why, .text = text});
+}
+
+optimizers::model_examples read_rows(const optimizers::trained_model& model,
+                                     const dataset::options& data) {
+  optimizers::examples_source from{*optimizers::path_of(data)};
+  if (const auto* table = std::get_if<dataset::csv>(&data)) from.written = *table;
+  if (const auto* arrays = std::get_if<dataset::npz>(&data)) from.arrays = arrays->arrays;
   attribution why{run_cause::bad_setting};
   auto rows = optimizers::read_examples(model, from, why);
   if (!rows) throw score_error(why, rows.error());
   if (rows->label.empty())
     throw score_error({run_cause::missing_column, model.schema.label},
                       "the data has no column with the truth");
-  print_warnings(rows->warnings);
-  return std::move(rows->examples);
+  return *std::move(rows);
+}
+
+void report_misfits(const optimizers::trained_model& model, const dataset::options& data,
+                    const optimizers::model_examples& rows) {
+  for (const auto& remark : rows.remarks) std::cerr << messages::printable(remark) << '\n';
+  print_warnings(rows.warnings);
+  const auto* written = std::get_if<dataset::csv>(&data);
+  if (written == nullptr || fs::is_other(written->path)) return;  // a pipe is read only once
+  auto table = *written;
+  table.variables = model.table_format.variables;
+  table.reader = rows.reader;
+  for (const auto& [why, text] : optimizers::misfits_of_table(model.schema, table))
+    warn_researcher(why, text);
+}
+
+/// The rows that the site's own training has not seen; nothing where it cannot tell them.
+std::optional<std::vector<std::size_t>> rows_unseen_by(const run_plan& training,
+                                                       const run_files& files,
+                                                       const optimizers::trained_model& model,
+                                                       dataset::options data,
+                                                       const optimizers::model_examples& rows) try {
+  if (rows.held_out) return rows.held_out->rows;
+  const auto is_group = [](const auto& one) { return one.use == optimizers::column_use::group; };
+  if (const auto& typed = model.schema.typed;
+      typed && std::ranges::none_of(typed->columns, is_group))
+    return std::vector<std::size_t>();  // its rule holds out none of these rows
+  const auto splits = optimizers::held_out_splits_from_json(
+      files.read(std::string("report/") + optimizers::held_out_file_name));
+  if (!splits) return std::nullopt;
+  auto* table = std::get_if<dataset::csv>(&data);
+  if (table == nullptr || table->where == cohort_of(training))
+    return optimizers::unseen_rows(*splits, rows.examples, rows.examples);
+  table->where = cohort_of(training);
+  table->smallest_cell = 0;  // nothing of this reading leaves
+  return optimizers::unseen_rows(*splits, read_rows(model, data).examples, rows.examples);
+} catch (const std::runtime_error&) {
+  return std::nullopt;  // a private training keeps no record of its rows
+}
+
+/// All rows if the model is not of this site, which has then warned of that.
+optimizers::dataset rows_to_score(optimizers::trained_model model, const swarm_options& options,
+                                  const score_arguments& a) {
+  const fs::path folder = a.folder;
+  const auto runs = folder.parent_path();
+  const auto training =
+      training_of_model(runs, run_plan::read(read_json(folder / "run.json").at("plan")));
+  const run_files files{runs / (training ? training->plan.id : ""), key_of_run(options.compliance)};
+  if (training && !files.cipher) model.folder = files.folder / "report";
+  auto data = options.data;
+  if (auto* table = std::get_if<dataset::csv>(&data)) table->smallest_cell = a.smallest_cell;
+  auto rows = read_rows(model, data);
+  report_misfits(model, data, rows);
+  if (!training) return std::move(rows.examples);
+  auto unseen = rows_unseen_by(training->plan, files, model, data, rows);
+  if (!unseen) {
+    warn_researcher(trained_rows_scored(), std::string(sentence_of_finding(trained_rows_scored())));
+    return std::move(rows.examples);
+  }
+  std::erase_if(*unseen, [&](std::size_t row) { return std::isnan(rows.examples.targets[row]); });
+  const auto has_label = [](float target) { return !std::isnan(target); };
+  if (unseen->empty() && std::ranges::any_of(rows.examples.targets, has_label))
+    return optimizers::only_rows(rows.examples, {});
+  for (std::size_t row = 0; row < rows.examples.size(); ++row) {
+    if (std::isnan(rows.examples.targets[row])) unseen->push_back(row);  // to count as left out
+  }
+  return optimizers::only_rows(rows.examples, *unseen);
+}
+
+/// With noise, all rows are scored: one row could change which others are known as held out.
+optimizers::dataset rows_for_noise(const optimizers::trained_model& model,
+                                   const swarm_options& options) {
+  if (const auto* table = std::get_if<dataset::csv>(&options.data))
+    return rows_one_by_one(model, *table);
+  auto rows = read_rows(model, options.data);
+  print_warnings(rows.warnings);
+  return std::move(rows.examples);
 }
 
 /// The ledger is charged before a row is read, because a failure says something too.
@@ -112,14 +196,23 @@ json noisy_report(const optimizers::trained_model& model, const swarm_options& o
     throw score_error({is_spent ? run_cause::budget_spent : run_cause::write_failed},
                       ledger.error().message);
   }
-  auto scores = site_scores::of(model, rows_to_score(model, options, 0), true);
+  auto scores = site_scores::of(model, rows_for_noise(model, options), true);
   messages::key_stream secret(messages::fresh_stream_key());
   scores.add_noise(*noise, secret);
   scores.epsilon = optimizers::epsilon_spent(ledger->entries, privacy.delta);
   return {{"scores", scores}};
 }
 
+/// A small site may have held out no row.
+json report_without_rows(const optimizers::trained_model& model, const optimizers::dataset& rows) {
+  warn_researcher({run_cause::figures_withheld}, "there is no row that the model has not seen");
+  auto scores = site_scores::of(model, rows, false);
+  scores.whole.auc.resize(scores.whole.classes.size(), -1);
+  return {{"scores", scores}};
+}
+
 json exact_report(const optimizers::trained_model& model, const optimizers::dataset& rows) {
+  if (rows.size() == 0) return report_without_rows(model, rows);
   const auto judged = optimizers::judge(model, rows);
   if (!judged.figures)
     throw score_error({run_cause::undeclared_level, model.schema.label},
@@ -143,7 +236,7 @@ void score_model(const score_arguments& a) {
                       model ? "a policy cannot be compared with labels" : model.error());
   const auto report = options.privacy.enabled()
                           ? noisy_report(*model, options)
-                          : exact_report(*model, rows_to_score(*model, options, a.smallest_cell));
+                          : exact_report(*model, rows_to_score(*model, options, a));
   run_files{folder, key_of_run(options.compliance)}.write("evaluation.json", as_text(report));
 }
 

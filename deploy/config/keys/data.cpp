@@ -99,7 +99,7 @@ void add_table(std::vector<key>& all) {
       "The sheet of an .xlsx file, by name or number. If empty, the first sheet is used.", member,
       [](auto& d) -> decltype(&d.sheet) { return &d.sheet; }));
   // A checkpoint records it apart from its identity, and hosts compare it only where it matters.
-  all.push_back(held_key({"data.reader", set_by::request, hold::free, scope::programs_too},
+  all.push_back(held_key({"data.reader", set_by::anybody, hold::free, scope::programs_too},
                          one_of<reader_version>({{"auto", reader_version::unspecified},
                                                  {"1", reader_version::v1},
                                                  {"2", reader_version::v2},

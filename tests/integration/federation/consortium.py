@@ -49,6 +49,8 @@ class Consortium(unittest.TestCase):
                             if not key.lower().endswith("_proxy")}
         self.environment["PYTHONPATH"] = str(self.starling.parents[1] / "python")
         shutil.copytree(EXAMPLE, self.folder, dirs_exist_ok=True)
+        swarm = self.folder / "swarm.yaml"  # tests interrupt long runs, which must not stop early
+        swarm.write_text(swarm.read_text().replace("{max: 30}", "{max: 30, patience: 0}"))
         self.port, = free_ports(1)
         self.addCleanup(self.close)
 

@@ -26,8 +26,15 @@ class Experiments(consortium.Consortium):
         self.assertEqual(found, self.http(f"runs/{run}/run.json"))
         return found["federation"]
 
+    def forget(self, run):
+        self.lab("delete", run)
+        until(lambda: not list(self.folder.glob(f"*/runs/{run}*")))
+
     def with_model(self):
-        """Sites of 3,000, 900 and 250 rows. Returns a run, and its risks and the truth by site."""
+        """Sites of 3,000, 900 and 250 rows. Returns a run, and its risks and the truth by site.
+
+        The sites forget the run, so that they score all rows.
+        """
         self.found()
         random, truths = np.random.default_rng(1), {}
         for site, rows, age in zip(THREE, (3000, 900, 250), (50, 62, 55)):
@@ -39,6 +46,7 @@ class Experiments(consortium.Consortium):
                 for a, p, s, t in zip(ages, pressure + ages - 55, smokes, truths[site])))
             self.offer(site)
         self.verified(run := self.submit())
+        self.forget(run)
         return run, {site: (np.array([float(row["p_ill"]) for row in csv.DictReader(
             self.call("predict", run, f"{site}.csv").splitlines())]), truths[site])
             for site in THREE}
@@ -73,6 +81,7 @@ class Experiments(consortium.Consortium):
         run, rows = self.with_model()
         self.verified(number := self.submit("--set=data.label=pressure",
                                             "--set=data.regression=true"))
+        self.forget(number)
         error = self.verified(self.submit(file=number))["figures"]["rmse"]
         self.offer("north", {"epsilon": 15})
         self.ends(self.submit(file=run), "denied", "set privacy.epsilon")
@@ -102,7 +111,7 @@ class Experiments(consortium.Consortium):
 
     def test_a_run_continues_and_a_comparison_names_changed_data(self):
         self.found()
-        first = self.submit("--set=rounds.max=3", "--tag=base")
+        first = self.submit("--set=swarm.edition=1", "--set=rounds.max=3", "--tag=base")
         before = self.details(first)
         longer = self.details(self.lab("extend", first, "--rounds=3").strip())
         self.assertLess(longer["figures"]["loss"], before["figures"]["loss"])
@@ -133,7 +142,8 @@ class Experiments(consortium.Consortium):
         self.found()
         where = "--where=sugar > 5 & smoker != 'yes'"
         cohort = self.verified(run := self.submit(where))
-        evaluated = self.verified(self.submit(where, file=run))["figures"]["examples"]
+        self.forget(run)
+        evaluated = self.verified(self.submit(file=run))["figures"]["examples"]
         self.ends(self.submit("--where=age != 58 | pressure != 145"), "failed", "too few rows")
         self.ends(self.submit("--where=years > 1"), "denied", "'years', in data.where")
         self.assertIn("a private run has none", self.lab("submit", "private.yaml", where, status=2))

@@ -4,6 +4,7 @@ import json
 import lzma
 import os
 import pathlib
+import re
 import unittest
 
 import consortium
@@ -25,7 +26,7 @@ class Release(consortium.Consortium):
         for name in "north", "south":
             kinds = ["kind"] + ["Fabry"] * 6 + ["asthma", "gout"] * 200
             self.give_table(name, lambda lines: map(",".join, zip(kinds, lines)), smallest_cell=10)
-        run = self.submit("--set=data.test_fraction=0.02")
+        run = self.submit("--set=data.test_fraction=0.02", "--set=data.validation_fraction=0.02")
         found = self.verified(run)
         self.assertEqual((self.state(run)["curve"], list(found["figures"])), ([], ["rounds"]))
         model = (self.folder / run / "model.safetensors").read_bytes()
@@ -143,7 +144,10 @@ class Release(consortium.Consortium):
             "submit", "swarm.yaml", "--project=heart", "--sites=north,south", status=2))
         run = self.submit("--tag=mixed")
         self.ends(run)
-        self.assertIn("leave out north, west", str(self.verified(self.submit(file=run))["notes"]))
+        notes = str(self.verified(self.submit(file=run))["notes"])
+        self.assertIn("leave out north, west", notes)
+        self.assertEqual(re.findall(r"(\w+): its release scores all rows", notes),
+                         ["north", "west"])
         self.lab("delete", run)
 
     @unittest.skipUnless(RELEASED.exists(), "the released program is not beside the test data")

@@ -97,7 +97,7 @@ class Restore(consortium.Consortium):
             self.configure(name, {"path": "own.csv", "factors": {}})
         run = self.submit("--set=model.layers=[auto,128,auto]", "--set=rounds.max=120",
                           "--set=strategy.local_steps=100", "--set=strategy.learning_rate=0.05",
-                          "--set=checkpoint.every=1")
+                          "--set=checkpoint.every=1", "--set=swarm.edition=1")
         self.reaches(run, 40)
         self.kill("south")
         with open(self.folder / "south/own.csv", "a") as file:

@@ -24,11 +24,14 @@ class Runs(consortium.Consortium):
         self.assertIn("kind=ring", self.lab("compare", *runs))
         self.assertNotIn(b"input_max", (self.folder / runs[0] / "model.safetensors").read_bytes())
         figures = self.verified(self.submit("--data=patients", "--sites=north,west", file=runs[0]))
-        local = [json.loads(self.call("evaluate", runs[0], "--json",
-                                      ROOT / f"examples/hospitals/data/{name}.csv"))
+        local = [json.loads(self.call("evaluate",
+                                      *self.folder.glob(f"{name}/runs/{runs[0]}*/report"),
+                                      ROOT / f"examples/hospitals/data/{name}.csv", "--held-out",
+                                      "--json"))
                  for name in ("north", "west")]
         self.assertAlmostEqual(figures["figures"]["accuracy"],
-                               sum(one["accuracy"] * one["examples"] for one in local) / 320)
+                               sum(one["accuracy"] * one["examples"] for one in local)
+                               / figures["figures"]["examples"])
         self.assertIn("holds other files", self.lab("fetch", runs[1], runs[0], status=2))
         (self.folder / runs[0] / "model.safetensors").write_text("another")
         self.assertIn("was changed", self.call("verify", runs[0], status=1))

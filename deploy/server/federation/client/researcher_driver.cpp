@@ -5,6 +5,7 @@
 
 #include "actors/core/compatibility/swarm_facts.hpp"
 #include "actors/core/swarm/prepare.hpp"
+#include "actors/federation/format/trained_rows.hpp"
 #include "actors/federation/site/grants.hpp"
 #include "actors/workloads/script/script_plug_ins.hpp"
 #include "deploy/experiments/sweep/variations.hpp"
@@ -12,7 +13,9 @@
 #include "deploy/server/api/stamps_driver.hpp"
 #include "deploy/server/api/url_query.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
+#include "deploy/server/federation/plan/table_settings.hpp"
 #include "messages/text/hexadecimal.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 
 namespace starling::deploy::federation {
@@ -67,6 +70,17 @@ void require_native_model(const std::string& name, bool is_native) {
           name +
               ": only its own code can evaluate a model from Python\nhint: submit the swarm file "
               "with --script, --start-from, --set script.train=false and --set rounds.max=1");
+}
+
+/// An evaluation with noise can have no cohort; its sites then say that the cohort differs.
+void inherit_data(const submission& what, const run_plan& trained, run_plan& plan) {
+  plan.dataset = trained.dataset;
+  const auto sets_noise = [](const std::string& one) {
+    return one.starts_with("privacy.epsilon=");
+  };
+  if (!cohort_of(trained).empty() && std::ranges::none_of(what.sets, sets_noise) &&
+      std::ranges::none_of(what.over, sets_noise))
+    plan.settings["data.where"] = cohort_of(trained);
 }
 
 /// Sets the kind and the settings. Returns the file or folder that goes with the plan, if any.
@@ -136,6 +150,27 @@ void choose_sites(const submission& what, const json& known, const roster& membe
   plan.roster_version = members.version;
 }
 
+/// Whether all of the plan's sites have table reader 3, which came with release 0.5.0.
+bool have_typed_reader(const json& known, const run_plan& plan) {
+  return std::none_of(known.begin(), known.end(), [&](const json& site) {
+    return std::ranges::count(plan.sites, site.value("name", "")) > 0 &&
+           !site.at("datasets").empty() && is_before_typed_tables(site.value("version", ""));
+  });
+}
+
+/// Gives the plan its edition's values, as far as its sites and its starting model allow.
+void resolve_edition_for(bool may_be_typed, run_plan& plan) {
+  const auto stated = plan.settings;
+  resolve_edition(plan);
+  if (may_be_typed || stated.contains("data.reader") || !plan.settings.contains("data.reader"))
+    return;
+  // Without validation rows, patience would let the test rows choose the model.
+  for (const auto* key : {"data.reader", "data.test_fraction", "data.validation_fraction",
+                          "data.detect_regression", "strategy.scale_batch", "rounds.patience"}) {
+    if (!stated.contains(key)) plan.settings.erase(key);
+  }
+}
+
 /// Finds what the sites would find, since they can say little about a failure.
 void check_plan(const run_plan& plan) try {
   auto options = options_of(plan);
@@ -161,7 +196,7 @@ run_plan researcher::first_plan(const submission& what, file_list& local) {
     require(what.code.empty() && what.script.empty(), "--code and --script go with a swarm file");
     plan.kind = "evaluation";
     plan.label = short_id(trained.plan.id);
-    plan.dataset = trained.plan.dataset;
+    inherit_data(what, trained.plan, plan);
     plan.project = trained.plan.project;
     return plan;
   }
@@ -171,7 +206,7 @@ run_plan researcher::first_plan(const submission& what, file_list& local) {
     require_native_model(attached, notes_of_model(attached)["members"] != "python");
   if (plan.kind == "evaluation" && fs::exists(fs::path(what.file) / fetched_index)) {
     const auto trained = read_fetched(what.file).plan;
-    plan.dataset = trained.dataset;
+    inherit_data(what, trained, plan);
     if (trained.federation == self_.authority) plan.project = trained.project;
   }
   if (plan.has_code() && fs::is_directory(attached)) {
@@ -225,6 +260,12 @@ json researcher::sign(const submission& what) {
   const auto known = hub_.ask("GET", "sites");
   const auto members = hub_.merge_rosters(known);
   if (!base.project.empty()) members.require_project(base.project, self_.name);
+  // A model without a typed schema continues with the reader that it was trained with.
+  const bool starts_untyped =
+      !what.start_from.empty() &&
+      !(names_run(what.start_from)
+            ? inspect(what.start_from).plan.settings.contains("data.reader")
+            : notes_of_model(start_model_in(what.start_from)).contains(optimizers::schema_key));
   std::set<std::string> seen;
   auto plans = json::array();
   for (const auto& values : configured(combinations(varied))) {
@@ -232,7 +273,7 @@ json researcher::sign(const submission& what) {
     for (const auto& value : overrides_of(varied, values)) add_setting(plan, value);
     if (!varied.empty()) plan.label += ' ' + in_words(varied, values);
     choose_sites(what, known.at("sites"), members, plan);
-    resolve_edition(plan);
+    resolve_edition_for(have_typed_reader(known.at("sites"), plan) && !starts_untyped, plan);
     if (!seen.insert(as_text(plan)).second) plan.nonce = fresh_id();  // a value is given twice
     plans.push_back(signed_json("plan 1", plan, *self_.key));
     check_plan(run_plan::read(plans.back()));

@@ -1,5 +1,6 @@
 #include "deploy/server/federation/pages/hub_page.hpp"
 
+#include "actors/federation/format/trained_rows.hpp"
 #include "deploy/report/page/markup.hpp"
 
 namespace starling::deploy::federation {
@@ -76,7 +77,8 @@ page_parts overview_page(const hub_overview& shown) {
       {"runs", runs_html(shown)},
       {"curves",
        curves_html(shown.curves,
-                   "Of the first runs above, on the held-out rows of their first site.")}};
+                   "Of the first runs above, on the held-out rows of their first site. A starting "
+                   "model may have been trained on them; the run's own page says so.")}};
   for (const auto& [title, rows] : titled_tables{{"Projects", projects_table(shown.projects)},
                                                  {"Sites", sites_table(shown.sites)},
                                                  {"Grants", grants_table(shown.sites)},
@@ -110,7 +112,10 @@ page_parts comparison_page(const std::vector<known_run>& runs) {
   std::string links = link_html("All runs", {}), tables;
   for (const auto& run : runs) {
     const auto id = short_id(run.plan.id);
-    curves.emplace_back(id + ' ' + run.plan.label, run.curve());
+    auto name = id + ' ' + run.plan.label;
+    if (!sites_with_trained_rows(run.results).empty())
+      name.append(" (").append(trained_rows_label) += ')';
+    curves.emplace_back(name, run.curve());
     links += link_html(id, {{"run", id}});
     for (const auto& warning : run.results.warnings)
       tables.append("<p class=\"detail\">" + id + ": ").append(page_text(warning)) += "</p>";

@@ -7,7 +7,10 @@
 #include "deploy/config/value.hpp"
 #include "deploy/programs/results/program_review.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
+#include "deploy/server/federation/plan/table_settings.hpp"
 #include "messages/text/printable.hpp"
+#include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/datasets/columns/cohort.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
@@ -75,20 +78,26 @@ std::set<std::string> columns_of_cohort(const swarm_options& options) {
   return optimizers::cohort::parse(table != nullptr ? table->where : "", {}, {}).sources();
 }
 
-void review_data(const run_plan& plan, const swarm_options& options, const site_dataset& data) {
-  if (plan.has_code())
-    return require(data.columns.empty(), "code would see all columns, and only some may be used");
+void review_data(const run_plan& plan, const swarm_options& options, const site_rules& rules,
+                 const site_dataset& data) {
+  require(!plan.has_code() || data.columns.empty() ||
+              (plan.has_script() && rules.isolation.value_or(false)),
+          "code would see all columns, and only some may be used (accepted: a script at a site "
+          "that isolates code)");
+  if (plan.has_code() && data_settings(plan).empty()) return;
   for (const auto& column : columns_of_cohort(options)) require_column(data, column);
   if (plan.kind != "evaluation" || plan.settings.contains("data.where"))
     require(plan.settings.value("data.kind", json("csv")) == data.kind,
             "this data set has data.kind: " + data.kind);
-  if (plan.kind != "training" || data.columns.empty()) return;
+  if (!plan.trains_in_swarm() || data.columns.empty()) return;
   const auto& table = std::get<dataset::csv>(options.data);
-  require(!table.label.empty(), "only some columns may be used, so the plan needs data.label");
-  require_column(data, table.label);
+  if (!table.label.empty()) require_column(data, table.label);
+  if (!table.group.empty()) require_column(data, table.group);
   for (const auto& column : table.columns) require_column(data, column.name);
   for (const auto& column : options.privacy.columns) require_column(data, column.name);
   for (const auto& one : table.variables) require_column(data, one.name);
+  if (plan.has_script()) return;  // its table has no other columns
+  require(!table.label.empty(), "only some columns may be used, so the plan needs data.label");
   require(options.privacy.enabled() || std::ranges::count(table.columns, dataset::column::use::only,
                                                           &dataset::column::what) > 0,
           "data.columns must name the inputs (accepted: " + listed(data.columns) + ')');
@@ -124,11 +133,14 @@ void review_evaluation(const std::string& bytes, const site_dataset& data, bool 
            !notes.contains("table_variables")),
       "with noise, each row is read by itself, so a model needs named inputs, none for missing "
       "cells, and no data.variables");
+  const bool is_typed = notes.erase(optimizers::schema_key) > 0;  // see `review_schema`
+  if (is_typed && notes[optimizers::reader_key] == "3") notes.erase(optimizers::reader_key);
+  if (is_typed) notes.erase("table_where");
   if (data.columns.empty()) notes.erase("table_variables");  // a training may declare them too
   for (const auto& note : notes)
     require(!note.first.starts_with("own_model") && !note.first.starts_with("table_"),
             "a submitted model cannot set " + note.first);
-  if (!data.columns.empty()) {
+  if (!data.columns.empty() && (!is_typed || is_private)) {
     require_column(data, notes["target"]);
     const auto inputs =
         actors::parse_object("{\"names\":" + notes["inputs"] + '}').at("names").get<names>();
@@ -177,7 +189,7 @@ std::map<std::string, std::string> columns_used(const run_plan& plan, const swar
       }
     }
   } else if (const auto* table = std::get_if<dataset::csv>(&options.data);
-             table != nullptr && plan.kind == "training") {
+             table != nullptr && plan.trains_in_swarm()) {
     for (const auto& column : options.privacy.columns) used[column.name] = "privacy.columns";
     for (const auto& column : table->columns) {
       if (column.what == dataset::column::use::only && column.name != "*")
@@ -185,6 +197,7 @@ std::map<std::string, std::string> columns_used(const run_plan& plan, const swar
     }
     for (const auto& one : table->variables) used[one.name] = "data.variables";
     if (!table->label.empty()) used[table->label] = "data.label";
+    if (!table->group.empty()) used[table->group] = "data.group";
   }
   return used;
 }
@@ -238,8 +251,17 @@ std::string code_hash(const run_plan& plan) {
       (texts.empty() && script.is_null() ? "" : actors::as_text(json::array({script, texts}))));
 }
 
-void review_code(const run_plan& plan, plan_review& review) {
+void review_code(const run_plan& plan, const site_dataset& data, plan_review& review) {
   review.needs.push_back(code_approval_of(plan));
+  if (!data.columns.empty()) {
+    review.disclosure += "The script gets the columns " + listed(data.columns) + ", and no file.\n";
+  } else if (is_mapped(data)) {
+    review.disclosure +=
+        plan.has_script()
+            ? "WARNING: the mapping and unit factors apply only if the script calls `table()` of "
+              "its node. In `data_path` it finds the raw file.\n"
+            : "WARNING: the code gets the raw file, without the mapping and unit factors.\n";
+  }
   review.disclosure +=
       review.is_isolated ? "It runs Python code in isolation, without a network, and with no other "
                            "data. That cannot stop it from hiding rows in its updates or files.\n"
@@ -312,7 +334,7 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
   const auto& data = site.file.datasets.at(plan.dataset);
   const auto options = options_of(plan);
   review_protections(plan, options, rules, data);
-  review_data(plan, options, data);
+  review_data(plan, options, rules, data);
 
   plan_review review{request_text(plan, site), {}, options.privacy.epsilon};
   review.is_isolated = plan.has_code() && rules.isolation.value_or(false);
@@ -352,7 +374,7 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
   // Code could take any other file for more code.
   if (!grant.automatic || (plan.has_code() && has_start && !starts_from_own_result))
     review.needs.push_back("run-" + plan.id);
-  if (plan.has_code()) review_code(plan, review);
+  if (plan.has_code()) review_code(plan, data, review);
   review_members(plan, site, review);
   text += settings_text(plan);
   return review;

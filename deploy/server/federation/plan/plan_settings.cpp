@@ -4,6 +4,7 @@
 
 #include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
+#include "deploy/server/federation/plan/table_settings.hpp"
 #include "messages/text/printable.hpp"
 #include "optimizers/datasets/columns/cohort.hpp"
 
@@ -49,6 +50,13 @@ void set_in_plan(run_plan& plan, const std::string& path, const node& value,
   plan.settings[path] = json_of(value);
 }
 
+/// The file of a local run also serves in a federation: `tables/patients.csv.gz` stands for the
+/// sites' data set `patients`. The path itself is no part of the plan.
+std::string dataset_named_by(const std::filesystem::path& path) {
+  const auto name = (path.has_filename() ? path : path.parent_path()).filename().string();
+  return name.substr(0, name.find('.'));
+}
+
 void add_section(run_plan& plan, const node& section, const std::string& prefix,
                  const std::string& file) {
   const auto place = [&](const node& at) {
@@ -60,6 +68,8 @@ void add_section(run_plan& plan, const node& section, const std::string& prefix,
     const auto path = prefix + child.key;
     if (path == "script" && child.what == node::kind::scalar) {
       require_submittable("script.file", place(child));
+    } else if (path == "data.path" && child.what == node::kind::scalar) {
+      if (plan.dataset.empty()) plan.dataset = dataset_named_by(child.text);
     } else if (find_section(path) != nullptr) {
       add_section(plan, child, path + '.', file);
     } else {
@@ -138,7 +148,7 @@ json swarm_settings(const run_plan& plan, const names& sites) {
     all.emplace("checkpoint.every", 1);
     all.emplace("topology.kind", "star");
   }
-  if (!plan.has_code()) {
+  if (!plan.has_code() || !data_settings(plan).empty()) {
     all.emplace("data.kind", "csv");
     all["data.path"] = "{host}";
   }
@@ -166,13 +176,21 @@ swarm_options options_of(const run_plan& plan) {
     require(plan.has_script() || !path.starts_with("script."), path + ": it needs --script");
     require(plan.has_code() || path != "strategy.personal",
             path + ": in a federation, only Python code can have personal layers");
+    require(path != "data.reader" || setting.value() == "3",
+            "data.reader: a plan can ask only for 3; the sites choose among the earlier readers");
     const names of_evaluation{"data.where", "privacy.epsilon", "privacy.delta",
                               "secure_aggregation.enabled"};
+    const names of_script_table{"data.kind", "data.label", "data.columns", "data.variables",
+                                "data.where"};
+    const bool is_for_code =
+        path.starts_with("data.")
+            ? plan.has_script() && std::ranges::count(of_script_table, path) > 0
+            : !path.starts_with("program.");
     const bool applies = plan.kind == "check"        ? path == "data.variables"
                          : plan.kind == "evaluation" ? std::ranges::count(of_evaluation, path) > 0
                          : plan.kind == "training"   ? !path.starts_with("program.")
                          : plan.kind == "client"
-                             ? !path.starts_with("program.") && !path.starts_with("data.")
+                             ? is_for_code
                              : plan.kind == "statistics" && (path == "program.noise" ||
                                                              path == "secure_aggregation.enabled");
     require(applies, path + ": it does not apply to a run of the kind " + plan.kind);

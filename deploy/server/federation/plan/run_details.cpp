@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/federation/format/trained_rows.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
 #include "messages/text/listed.hpp"
 #include "messages/text/utc_time.hpp"
@@ -28,6 +29,7 @@ json known_run::details() const {
            {"figures", results.figures},
            {"evaluation", results.evaluation},
            {"warnings", results.warnings},
+           {"sites_with_trained_rows", sites_with_trained_rows(results)},
            {"files", results.files},
            {"sites", json::object()}};
   for (const auto* name : {"state", "tags", "submitted", "ended"})

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <set>
 
+#include "actors/federation/format/trained_rows.hpp"
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/page_assets.hpp"
 #include "deploy/report/page/plots.hpp"
@@ -128,11 +129,37 @@ table_rows figures_table(
   return table;
 }
 
+namespace {
+
+/// Adds a column with the label, unless no row needs it. Rows count from 0, below the header.
+table_rows label_trained_rows(table_rows table,
+                              const std::function<bool(std::size_t)>& needs_label) {
+  names labels{"note"};
+  for (std::size_t row = 0; row + 1 < table.size(); ++row)
+    labels.emplace_back(needs_label(row) ? trained_rows_label : "");
+  if (std::ranges::count(labels, trained_rows_label) == 0) return table;
+  for (std::size_t row = 0; row < table.size(); ++row) table[row].push_back(labels[row]);
+  return table;
+}
+
+/// Each row has a site's name in `site_column`. Without one, it is of all sites together.
+table_rows label_by_site(const table_rows& table, const checked_results& results,
+                         std::optional<std::size_t> site_column) {
+  const bool is_pooled_labelled = !sites_with_trained_rows(results).empty();
+  return label_trained_rows(table, [&](std::size_t row) {
+    const auto site = results.by_site.find(site_column ? table[row + 1][*site_column] : "");
+    return site == results.by_site.end() ? is_pooled_labelled
+                                         : may_include_trained_rows(site->second);
+  });
+}
+
+}  // namespace
+
 table_rows results_table(const checked_results& results) {
   std::vector<std::pair<std::string, std::map<std::string, double>>> rows;
   for (const auto& [site, result] : results.by_site) rows.emplace_back(site, result.figures);
   if (!results.figures.empty()) rows.emplace_back("together", results.figures);
-  return figures_table("signed by", rows);
+  return label_by_site(figures_table("signed by", rows), results, 0);
 }
 
 namespace {
@@ -194,10 +221,11 @@ table_rows calibration_table(const class_evaluation& evaluation) {
 }  // namespace
 
 titled_tables result_tables(const checked_results& results) {
-  titled_tables all{{"Results", results_table(results)},
-                    {"Arrays", sums_table(results)},
-                    {"By class", classes_table(results.evaluation)},
-                    {"Calibration", calibration_table(results.evaluation)}};
+  titled_tables all{
+      {"Results", results_table(results)},
+      {"Arrays", sums_table(results)},
+      {"By class", label_by_site(classes_table(results.evaluation), results, {})},
+      {"Calibration", label_by_site(calibration_table(results.evaluation), results, 1)}};
   std::erase_if(all, [](const auto& one) { return one.second.size() == 1; });
   return all;
 }
@@ -217,7 +245,11 @@ titled_tables comparison_tables(const std::vector<known_run>& runs) {
     differences.push_back(names{name});
     for (const auto& value : values) differences.back().push_back(value.empty() ? "-" : value);
   }
-  return {{"Figures", figures_table("run", figures)}, {"What differs", differences}};
+  const auto needs_label = [&](std::size_t run) {
+    return !sites_with_trained_rows(runs[run].results).empty();
+  };
+  return {{"Figures", label_trained_rows(figures_table("run", figures), needs_label)},
+          {"What differs", differences}};
 }
 
 std::string table_html(const std::string& title, const table_rows& rows,
@@ -283,7 +315,10 @@ std::string run_html(const known_run& run) {
     inputs.push_back({time + " (UTC)", minute_text(run.state.value(time, wall_time{0}))});
   inputs.push_back({"tags", messages::listed(run.state.value("tags", names()))});
   for (const auto& [name, value] : inputs_of(run)) inputs.push_back({name, value});
-  return html + curves_html(curves, "On the held-out rows.") + table_html("Plan and data", inputs);
+  const auto* sentence = sites_with_trained_rows(run.results).empty()
+                             ? "On the held-out rows."
+                             : "On this run's held-out rows, which may include trained rows.";
+  return html + curves_html(curves, sentence) + table_html("Plan and data", inputs);
 }
 
 std::string result_html(const known_run& run) {

@@ -9,6 +9,7 @@
 #include "deploy/programs/program_swarm.hpp"
 #include "deploy/server/federation/plan/plan_review.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
+#include "deploy/server/federation/plan/table_settings.hpp"
 #include "deploy/server/federation/site/run_task_driver.hpp"
 #include "deploy/server/federation/site/sandbox_driver.hpp"
 
@@ -64,7 +65,13 @@ void use_compliance(const compliance_options& asked, json& settings) {
   if (!asked.passphrase.empty()) settings["compliance.passphrase"] = asked.passphrase.string();
 }
 
+/// For `table()` of a script's node, in the run's folder.
+constexpr const char* script_table_file = "table.json";
+
 void place_script(const run_task& task, json& settings) {
+  write_file(task.folder() / script_table_file,
+             as_text({{"settings", table_settings(task.data, data_settings(task.plan))},
+                      {"columns", task.data.columns}}));
   names config;
   for (const auto& one : task.plan.config.items())
     config.push_back(one.key() + '=' + as_text(one.value()));
@@ -85,6 +92,9 @@ void write_swarm_file(const run_task& task) {
       host["columns"] = task.data.factors;
   }
   if (!plan.has_code()) settings.update(task.data.format);
+  // Reader 3 has the cells of reader 2.
+  if (plan.settings.contains("data.reader") && settings["data.reader"] != "1")
+    settings["data.reader"] = plan.settings.at("data.reader");
   if (plan.has_script()) place_script(task, settings);
   const auto options = options_in(settings);
   if (options.checkpoint.every > 0) settings["checkpoint.path"] = "checkpoint";
@@ -226,6 +236,8 @@ names prepare_host(const run_task& task) {
     variables.push_back(
         "_STARLING_SANDBOX=" +
         as_text({{"command", sandbox_of(task).command(task.folder())}, {"sockets", "../sockets"}}));
+  if (task.plan.has_script())
+    variables.push_back(std::string("_STARLING_TABLE=../") + script_table_file);
   for (const auto* name : model_variables) {
     if (!task.rules.models.empty()) variables.push_back(name + ('=' + task.rules.models.string()));
   }

@@ -4,9 +4,12 @@
 #include <fstream>
 
 #include "actors/audit/encryption/sealed_records.hpp"
+#include "actors/federation/site/site_findings.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/process/run_process_driver.hpp"
 #include "deploy/programs/results/results_report.hpp"
+#include "deploy/server/federation/plan/table_settings.hpp"
+#include "deploy/server/federation/site/model_origin_driver.hpp"
 #include "deploy/server/federation/site/sandbox_driver.hpp"
 #include "deploy/server/federation/site/site_data_driver.hpp"
 #include "optimizers/programs/statistics/stored_factors.hpp"
@@ -56,35 +59,25 @@ actors::federation::run_observer earlier_events(const run_files& files) {
   return seen;
 }
 
-/// The held-out rows follow from the data, the seed, the site's place and the keys of `data`.
-bool keeps_held_out_rows(const run_task& task, const std::string& digest) {
-  const auto earlier = result_behind(task.self, task.plan);
-  if (!earlier || earlier->result.provenance.data_digest != digest ||
-      earlier->result.sites != task.sites ||
-      std::ranges::count(earlier->result.warnings, to_string(run_cause::held_out_reused),
-                         &site_warning::cause) > 0)
-    return false;
-  const auto changes = json::diff(earlier->plan.settings, task.plan.settings);
-  return std::none_of(changes.begin(), changes.end(), [](const json& change) {
-    const auto key = change.value("path", "");
-    return key.starts_with("/data.") || key.starts_with("/swarm.") || key.starts_with("/privacy.");
-  });
-}
-
 /// Stores what this attempt works with, and returns the warnings about that.
-std::vector<run_cause> note_provenance(const run_task& task) {
+std::vector<attribution> note_provenance(const run_task& task) {
   const auto file = task.folder() / "provenance.json";
   const auto before = read_json(file).get<site_provenance>();
   const auto digest = task.plan.kind == "check" ? "" : data_digest(task.self, task.data);
-  write_file(file, as_text(site_provenance{STARLING_VERSION, digest, task.data.version,
-                                           before.began > 0 ? before.began : wall_now()}));
-  std::vector<run_cause> warnings;
+  json provenance = site_provenance{STARLING_VERSION, digest, task.data.version,
+                                    before.began > 0 ? before.began : wall_now()};
+  // A run that has had two mappings keeps neither.
+  const auto mapping = mapping_digest(task.data);
+  if (before.began == 0 || read_json(file).value(mapping_field, "") == mapping)
+    provenance[mapping_field] = mapping;
+  write_file(file, as_text(provenance));
+  auto warnings = warnings_on_model(task, digest);
   // A host notices that only with a checkpoint of a native model that is not private.
   if (task.plan.trains_in_swarm() && before.began > 0 && before.data_digest != digest)
-    warnings.push_back(run_cause::data_changed);
-  if (task.plan.kind == "training" && !task.plan.files.empty() &&
-      !keeps_held_out_rows(task, digest))
-    warnings.push_back(run_cause::held_out_reused);
+    warnings.push_back({run_cause::data_changed});
+  // A script's host sees whether it asks for the mapped table.
+  if (task.plan.has_code() && !task.plan.has_script() && is_mapped(task.data))
+    warnings.push_back(raw_file_read());
   return warnings;
 }
 
@@ -160,7 +153,7 @@ site_events::host_ended run_host(const run_task& task, const run_files& files,
   ended.seen.round = 0;
   if (order.begins_again && fs::remove(folder / "checkpoint"))
     see({run_event::kind::warning, {run_cause::began_again}});
-  for (const auto cause : note_provenance(task)) see({run_event::kind::warning, {cause}});
+  for (const auto& why : note_provenance(task)) see({run_event::kind::warning, why});
   run_process host(prepare_host(task), actors::child::lifetime::starting_thread);
   bool has_news = false;
   std::optional<run_cause> limit;

@@ -104,6 +104,7 @@ sandbox::sandbox(const fs::path& site, const site_file& file, const std::string&
   const auto python = parse_object(recent_output_of({rules.python, "-c", print_folders}));
   interpreter_ = python.at("program");
   const auto& data = file.datasets.at(dataset).path;
+  const bool shows_data = file.datasets.at(dataset).columns.empty();
   std::set<fs::path> visible{"/usr",
                              "/bin",
                              "/sbin",
@@ -116,8 +117,8 @@ sandbox::sandbox(const fs::path& site, const site_file& file, const std::string&
                              "/etc/localtime",
                              "/etc/ssl/certs",
                              "/sys/devices/system",
-                             interpreter_,
-                             data};
+                             interpreter_};
+  if (shows_data) visible.insert(data);
   if (!rules.models.empty()) visible.insert(rules.models);
   for (const auto& folder : python.at("folders"))
     visible.insert(fs::absolute(folder.get<std::string>()).lexically_normal());
@@ -125,7 +126,7 @@ sandbox::sandbox(const fs::path& site, const site_file& file, const std::string&
        {site, site / "member.key", file.compliance.key, file.compliance.passphrase})
     require_hidden(visible, secret);
   for (const auto& entry : file.datasets) {
-    if (entry.second.path != data) require_hidden(visible, entry.second.path);
+    if (entry.second.path != data || !shows_data) require_hidden(visible, entry.second.path);
   }
   start_ = {"/bin/bash",
             "--norc",

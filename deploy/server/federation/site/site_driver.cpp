@@ -6,6 +6,7 @@
 
 #include "actors/jobs/worker/runtime/remote_worker_driver.hpp"
 #include "deploy/server/federation/client/confirmation_driver.hpp"
+#include "deploy/server/federation/site/model_origin_driver.hpp"
 #include "deploy/server/federation/site/retention_driver.hpp"
 #include "deploy/server/federation/site/sandbox_driver.hpp"
 #include "deploy/server/federation/site/site_data_driver.hpp"
@@ -259,6 +260,10 @@ site_events::reviewed site::review(const site_effects::review& asked) {
                                        : columns_of(known->file.datasets.at(plan.dataset));
       },
       result_behind(self_, plan).has_value());
+  const auto notes = notes_of_plan(folder.parent_path(), plan);
+  review_schema(plan, notes, known->file.datasets.at(plan.dataset));
+  for (auto& column : columns_of_model(notes))
+    done.review.terms.subjects.push_back(std::move(column));
   try {
     if (done.review.is_isolated)
       sandbox(self_.folder, known->file, plan.dataset).try_command({"true"});
