@@ -24,6 +24,7 @@ void progress::assemble_checkpoint(messages::round_number number) {
   note_reader(*plan_, next);
   modules().checkpoint_notes(*plan_, next.notes);
   if (agreement_) agreement_->save_into(next.notes);
+  saved_nonce_ = next.note("nonce");
   if (plan_->search) plan_->search->save(next);
   // The model lets a run go on after its sites or rows have changed. A large one is not worth it.
   constexpr std::size_t spare_parameters_max = std::size_t{1} << 20U;

@@ -220,6 +220,13 @@ std::vector<host_message> progress::settle(time_point now, std::vector<round_rep
       assemble_checkpoint({result_.rounds});
     }
   }
+  // A short run can end before the hosts have heard of each other's nonces. A report that is
+  // written from its last checkpoint must still have the agreed run id.
+  if (over() && saved_round_ == plan_->options.rounds.max && !plan_->split && !plan_->search) {
+    std::map<std::string, std::string> notes;
+    agreement_->save_into(notes);
+    if (notes["nonce"] != saved_nonce_) assemble_checkpoint({saved_round_});
+  }
   return agreement_->take_messages();
 }
 

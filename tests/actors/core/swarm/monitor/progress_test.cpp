@@ -4,6 +4,9 @@
 #include <chrono>
 #include <cmath>
 
+#include "actors/core/identity/agreement_message.hpp"
+#include "actors/core/identity/run_identity.hpp"
+#include "tests/actors/network/host/identities.hpp"
 #include "tests/actors/small_swarm.hpp"
 
 using namespace std::chrono_literals;
@@ -555,5 +558,34 @@ TEST_CASE("a model of another size is left out of the mean, in any position") {
       static_cast<void>(run.add(report, zero));
     }
     CHECK(run.result(zero).model.size() == 1);
+  }
+}
+
+TEST_CASE("the last checkpoint has the agreed run id, however late the hosts hear of each other") {
+  std::vector<progress> hosts;
+  for (const std::uint32_t here : {0U, 1U}) {
+    auto p = mesh(2, 2);
+    p->options.checkpoint.every = 1;
+    p->options.hosts.list = {{"a", "", 1}, {"b", "", 1}};
+    p->home = std::make_shared<actors::residence>(p->options.hosts.list, here, 2, 0);
+    p->presence = std::make_shared<actors::host_presence>(2);
+    p->presence->set_protocol(1 - here, actors::host_protocol::v4);
+    const auto self = identities::who(here);
+    p->agreement = std::make_shared<actors::agreement_terms>(actors::agreement_terms{
+        "", std::string(32, here == 0 ? 'b' : 'a'), {self, &self->keys.signing()}});
+    auto& host = hosts.emplace_back(p, zero);
+    host.hear({1 - here, actors::host_event::kind::connected}, zero);
+    for (const std::uint64_t round : {1U, 2U}) (void)host.add(judged(here, round, 1), zero);
+  }
+  std::vector<round_report> closed;
+  for (std::size_t turn = 0; turn < 8; ++turn) {
+    for (auto& message : hosts[turn % 2].settle(zero, closed))
+      hosts[1 - turn % 2].hear({turn % 2, actors::host_event::kind::message, message.bytes}, zero);
+  }
+  for (auto& host : hosts) {
+    REQUIRE(host.over());
+    std::string nonce;
+    while (const auto saved = host.take_checkpoint()) nonce = saved->note("nonce");
+    CHECK(actors::run_id_of("", nonce) == host.result(zero).run_id);
   }
 }
