@@ -34,6 +34,10 @@ swarm& swarm::operator=(swarm&&) noexcept = default;
 swarm::~swarm() = default;
 
 training swarm::make(swarm_options options, actors::plug_ins own) const {
+  constexpr std::size_t from_data = 0;
+  constexpr std::size_t hidden_units = 128;
+  if (auto* network = std::get_if<model::mlp>(&options.model); network && network->layers.empty())
+    network->layers = {from_data, hidden_units, from_data};
   actors::run_settings settings;
   settings.links = links_;
   return {std::move(options), std::move(own), std::move(settings)};
@@ -106,6 +110,7 @@ training swarm::train(optimizers::strategy_factory strategies,
 training swarm::train(external_trainers trainers) const {
   auto with_clients = *this;
   with_clients.own_.external_clients = true;
+  with_clients.own_.accepts_other_start = !trainers.initial.empty();
   with_clients.own_.initial = std::move(trainers.initial);
   return with_clients.train(std::move(trainers.make));
 }

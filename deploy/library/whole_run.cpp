@@ -24,6 +24,7 @@
 #include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/divergence.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/model_record.hpp"
 #include "deploy/library/resume/stored_schema.hpp"
@@ -228,6 +229,7 @@ void whole_run::prepare_training(actors::plug_ins own) {
     wishes_.host->start_fingerprint =
         modules().start_fingerprint(options_, own, wishes_.start_from);
   }
+  if (wishes_.host) wishes_.host->fingerprints = own.fingerprints;
   reject_other_settings();
   // A host is rejected before it waits for the others.
   if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
@@ -421,7 +423,9 @@ void whole_run::complete(run_result outcome, bool external) {
   result = std::move(outcome);
   labels_.describe(result);
   add_rejected_hosts(result);
-
+  const auto blind = guessing_of(ready_.data, options_);
+  if (!result.program)
+    mark_divergence(result, options_, diagnose(result, options_, blind, external));
   for (const auto& service : services_) service->finish(result);
   if (result.program) {
     for (const auto& warning : modules().present_program(input_))
@@ -445,12 +449,14 @@ void whole_run::complete(run_result outcome, bool external) {
   if (result.privacy) record_privacy(*result.privacy, input_);
   if (auto text = clipping_warning(result); !text.empty())
     result.warn(run_cause::sums_clipped, std::move(text));
+  if (auto text = non_finite_updates_warning(result); !text.empty())
+    result.warn(run_cause::silent_node, std::move(text));
   tell(run_news::kind::warning, success_rate_warning(result, options_));
   tell(run_news::kind::warning, idle_agents_warning(result));
   for (auto i = warned_before_; i < result.warnings.size(); ++i)
     tell(run_news::kind::warning, result.warnings[i],
          attribution_in(result.causes, result.warnings[i]));
-  auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_), external);
+  auto found = diagnose(input_.result, options_, blind, external);
   if (found.found() && !result.warnings.empty())
     found.advice.insert(found.advice.begin(), "first check the warning below");
   result.diagnosis = input_.diagnosis = to_string(found);

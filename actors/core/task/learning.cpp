@@ -35,11 +35,17 @@ namespace {
 
 void check_sizes(const optimizers::data_split& data) {
   if (!data.train) throw invalid_swarm("data", "there is no training set");
+  const auto features = data.train->features;
   for (const auto& set : {data.train, data.test}) {
-    if (!set || set->inputs.size() >= set->size() * data.train->features) continue;
+    if (!set) continue;
+    if (set->size() > 0 && set->features != 0 && set->features != features) {
+      throw invalid_swarm("data", "the test examples have " + std::to_string(set->features) +
+                                      " features, and the training examples " +
+                                      std::to_string(features));
+    }
+    if (set->inputs.size() == set->size() * features) continue;
     throw invalid_swarm("data", std::to_string(set->size()) + " examples of " +
-                                    std::to_string(data.train->features) +
-                                    " features do not fit in " +
+                                    std::to_string(features) + " features do not fit in " +
                                     std::to_string(set->inputs.size()) + " inputs");
   }
 }
