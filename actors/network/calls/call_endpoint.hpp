@@ -38,7 +38,10 @@ struct local {
   call_message message;
 };
 struct timer {};
-using any = std::variant<connected, disconnected, announced, foreign, frame, local, timer>;
+/// A connected host has shown that its copy of the data is not this host's.
+struct other_data {};
+using any =
+    std::variant<connected, disconnected, announced, foreign, frame, local, timer, other_data>;
 }  // namespace call_event
 
 /// How an endpoint has ended.
@@ -46,6 +49,7 @@ struct call_ending {
   std::string error{};                ///< Empty: as planned.
   std::optional<payload> start{};     ///< Of a start exchange: what was agreed on.
   std::vector<std::size_t> absent{};  ///< Of a start exchange: the hosts that did not come.
+  bool data_differ = false;           ///< Of a data comparison.
 };
 
 /// What the owner of an endpoint must do.
@@ -93,6 +97,7 @@ class call_endpoint {
   /// The stream with `host` has forgotten all messages.
   virtual void on_restarted(std::size_t host) = 0;
   virtual void on_foreign(const call_event::foreign& event) = 0;
+  virtual void on_other_data() {}
   /// Called after every event until the endpoint has ended.
   virtual void advance() = 0;
 
@@ -119,6 +124,7 @@ class call_endpoint {
   void handle(const call_event::frame& event);
   void handle(call_event::local& event);
   void handle(call_event::timer /*event*/) {}
+  void handle(call_event::other_data /*event*/) { on_other_data(); }
 
   endpoint_options options_;
   std::vector<call_stream> streams_;

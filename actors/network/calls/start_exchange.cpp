@@ -66,7 +66,17 @@ void start_exchange::on_restarted(std::size_t host) {
 void start_exchange::on_foreign(const call_event::foreign& event) {
   neighbours_[event.host].silent_at.reset();
   table_.mark(event.host, start_phase::outside);
-  if (event.running && !result_) end({});
+  if (event.running && !result_) follow_others(table_.own().offers);
+}
+
+void start_exchange::on_other_data() {
+  if (result_ || table_.own().offers) return;
+  own_ = payload::of(std::string("other data"));
+  table_.own().offers = true;
+}
+
+void start_exchange::follow_others(bool data_differ) {
+  end({.data_differ = data_differ});
 }
 
 void start_exchange::advance() {
@@ -86,7 +96,7 @@ void start_exchange::decide() {
   if (const auto source = table_.decided()) {
     // Nothing is fetched on this word alone, or any host could choose the parameters of all.
     const bool agreed = held_ && *source == table_.own().source && parameters_of(*source);
-    return agreed ? finish(*source) : end({});
+    return agreed ? finish(*source) : follow_others(*source < hosts().list.size());
   }
   own.phase = start_phase::waiting;
   own.overdue = reached(start_deadline());
@@ -134,7 +144,10 @@ void start_exchange::finish(std::uint32_t source) {
   const auto& all = table_.entries();
   const bool alone = std::ranges::count_if(all, &start_entry::takes_part) == 1 &&
                      std::ranges::count(all, start_phase::outside, &start_entry::phase) > 0;
-  result_ = {{}, alone ? std::nullopt : parameters_of(source), table_.absent()};
+  result_ = {{},
+             alone ? std::nullopt : parameters_of(source),
+             table_.absent(),
+             source < hosts().list.size()};
   // Another host may have seen them just before it left.
   if (!has_quorum_without(result_->absent)) result_->absent.clear();
   leave_deadline_ = now() + hosts().finish_within;

@@ -10,6 +10,9 @@ namespace starling::actors {
 /// A host waits until it has heard of all others, or of a quorum once one of them is overdue. It
 /// then fetches the parameters, and leaves when all that take part hold the same. It ends without
 /// parameters if the others have gone on without it, or none of them takes part.
+///
+/// A comparison of data is the same exchange. No host has parameters, but one that meets other data
+/// offers a placeholder, and so all learn of it.
 class start_exchange final : public call_endpoint {
  public:
   /// `own`: empty where this host has no parameters.
@@ -33,6 +36,7 @@ class start_exchange final : public call_endpoint {
   void on_disconnected(const call_event::disconnected& event) override;
   void on_restarted(std::size_t host) override;
   void on_foreign(const call_event::foreign& event) override;
+  void on_other_data() override;
   void advance() override;
 
   void decide();
@@ -41,6 +45,8 @@ class start_exchange final : public call_endpoint {
   /// Whether nothing was transferred for `start_within` since all hosts were heard of.
   bool stalled();
   void finish(std::uint32_t source);
+  /// Ends without parameters.
+  void follow_others(bool data_differ);
   void inform(std::size_t host);
   void leave();
   [[nodiscard]] std::optional<payload> parameters_of(std::uint32_t source) const;

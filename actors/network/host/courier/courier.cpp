@@ -36,6 +36,11 @@ bool is_sound_for_another_root(const messages::letter& what, const plan& run, st
 
 constexpr std::string_view channel_topic = "starling/channel/1";
 constexpr auto rejection_linger = std::chrono::seconds(1);
+constexpr auto settings_within = std::chrono::seconds(2);
+
+std::string content_of(const messages::posting& posted) {
+  return {posted.content.begin(), posted.content.end()};
+}
 
 }  // namespace
 
@@ -107,6 +112,8 @@ void courier::tick() {
   const bool relayed = peer_.listed().is_seat() && peer_.here().is_seat();
   stream_.tick();
   keep_out();
+  if (remote_ != 0 && !admitted_ && !has_compared_ && admits_at_ && peer_.io->now() >= *admits_at_)
+    admit();
   if (!dials_ && remote_ == 0 && (gone_ == 0 || has_dialled_back_)) connect();
   relay_.closing = relay_.closing || peer_.io->now() >= relay_.expires;
   if (relay_.closing) closed(relay_.id);
@@ -251,13 +258,17 @@ void courier::begin() {
   dialer_.connected();
   unanswered_ = false;
   const auto& settings = peer_.settings.binding;
+  const auto offers = speaks_v2 ? gate_.inputs().offers() : std::string();
   if (settings && speaks_v2)
-    announce(settings_topic, announced_settings(*settings) + gate_.announced_runs());
+    announce(settings_topic, offers + announced_settings(*settings) + gate_.announced_runs());
   binding_ = speaks_v2 && remote_ != relay_.id ? peer_.io->channel_binding(remote_) : std::string();
   if (!binding_.empty()) announce(channel_topic, binding_);
-  // A host of an earlier release may wait for this one to speak, so equal marks admit at once.
   has_compared_ = false;
-  if (!settings || (gate_.has_same_marks() && !settings->contains(host_list_setting))) admit();
+  admits_at_.reset();
+  // A host of an earlier release may wait for this one to speak, so equal marks admit it unheard.
+  if (settings && (!gate_.has_same_marks() || settings->contains(host_list_setting))) return;
+  if (!settings || offers.empty()) return admit();
+  admits_at_ = peer_.io->now() + settings_within;
 }
 
 void courier::announce(std::string_view topic, const std::string& content) {
@@ -285,28 +296,56 @@ bool courier::negotiate(const messages::dispatch& what) {
   const bool is_first = !std::exchange(has_compared_, true);
   if (is_first && !has_settings && peer_.run->presence)
     peer_.run->presence->set_heals(peer_.host, false);
-  if (peer_.settings.binding && (has_settings || !admitted_)) {
-    const auto& presence = peer_.run->presence;
-    if (presence && has_settings) {
-      const auto theirs = settings_in(std::string(posted->content.begin(), posted->content.end()));
-      presence->set_protocol(peer_.host, share_protocol_v4(*peer_.settings.binding, theirs)
-                                             ? host_protocol::v4
-                                             : host_protocol::v3);
-      presence->set_heals(peer_.host, theirs.contains(healing_setting));
-    } else if (presence && presence->protocol(peer_.host) >= host_protocol::v3) {
-      presence->set_protocol(peer_.host, host_protocol::v2);
-    }
-
-    if (!gate_.accept_settings(has_settings ? posted : nullptr)) {
-      if (presence) presence->set_heals(peer_.host, true);  // it takes no part
-      reject(remote_);
-      return true;
-    }
-    if (!admitted_) admit();
+  const auto* theirs = has_settings ? posted : nullptr;
+  if (peer_.settings.binding && (has_settings || (is_first && !admitted_ && !admits_at_)) &&
+      !compare_settings(theirs))
+    return true;
+  if (is_first) {
+    const auto found = gate_.inputs().hear_offers(has_settings ? content_of(*theirs) : "");
+    if (const auto answers = gate_.inputs().answers(); !answers.empty())
+      announce(answers_topic, answers);
+    if (!conclude_comparison(found)) return true;
   }
-  if (!is_about(channel_topic)) return has_settings;
-  if (!binding_.empty() && binding_ == std::string(posted->content.begin(), posted->content.end()))
-    stream_.allow_bare_chunks();
+  if (is_about(answers_topic)) {
+    conclude_comparison(gate_.inputs().hear_answers(content_of(*posted)));
+    return true;
+  }
+  if (is_about(channel_topic)) {
+    if (!binding_.empty() && binding_ == content_of(*posted)) stream_.allow_bare_chunks();
+    return true;
+  }
+  // On a very slow link the other host speaks before it answers, and can only be rejected later.
+  if (!has_settings && !admitted_) admit();
+  return has_settings;
+}
+
+bool courier::compare_settings(const messages::posting* theirs) {
+  const auto& presence = peer_.run->presence;
+  if (presence && theirs != nullptr) {
+    const auto announced = settings_in(content_of(*theirs));
+    presence->set_protocol(peer_.host, share_protocol_v4(*peer_.settings.binding, announced)
+                                           ? host_protocol::v4
+                                           : host_protocol::v3);
+    presence->set_heals(peer_.host, announced.contains(healing_setting));
+  } else if (presence && presence->protocol(peer_.host) >= host_protocol::v3) {
+    presence->set_protocol(peer_.host, host_protocol::v2);
+  }
+  if (gate_.accept_settings(theirs)) return true;
+  if (presence) presence->set_heals(peer_.host, true);  // it takes no part
+  reject(remote_);
+  return false;
+}
+
+bool courier::conclude_comparison(const input_comparison::findings& found) {
+  if (!found.is_complete()) return true;
+  if (!gate_.accept_inputs(found)) {
+    if (const auto& presence = peer_.run->presence) presence->set_heals(peer_.host, true);
+    reject(remote_);
+    return false;
+  }
+  if (!admitted_) admit();
+  if (found.data == input_comparison::finding::different)
+    peer_.io->to_muster(host_line{.host = peer_.host, .connected = true, .other_data = true});
   return true;
 }
 

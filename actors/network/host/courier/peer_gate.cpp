@@ -16,6 +16,7 @@ namespace starling::actors {
 peer_gate::peer_gate(const courier_context& peer)
     : peer_(peer), terms_{peer.listed().peer, roles_of(peer.listed())} {
   line_.emplace(peer_.settings.self, terms_);
+  inputs_.emplace(peer_.settings, terms_.peer);
 }
 
 bool peer_gate::seat(const messages::greeting& said, bool connected) {
@@ -29,8 +30,10 @@ bool peer_gate::seat(const messages::greeting& said, bool connected) {
   if (*guest == terms_.peer) return true;
   terms_.peer = *std::move(guest);
   line_.emplace(peer_.settings.self, terms_);
+  inputs_.emplace(peer_.settings, terms_.peer);
   rejected_here_.reset();
   rejected_there_.reset();
+  reported_inputs_ = {};
   return true;
 }
 
@@ -190,6 +193,35 @@ bool peer_gate::accept_settings(const messages::posting* theirs) {
   rejected_here_ = theirs != nullptr ? rejection{rejection::kind::other_settings}
                                      : rejection{rejection::kind::not_attested,
                                                  "its swarm file differs in " + keys};
+  return false;
+}
+
+bool peer_gate::accept_inputs(const input_comparison::findings& found) {
+  using finding = input_comparison::finding;
+  const auto& settings = peer_.settings;
+  const auto before = std::exchange(reported_inputs_, found);
+  if (found.script == finding::different && before.script != found.script) {
+    peer_.report("its script, or a module that it imports, differs from this host's",
+                 run_cause::code_warning);
+  }
+  if (found.data == finding::unknown && before.data != found.data &&
+      settings.sharing == data_sharing::one_copy) {
+    peer_.report("does not compare its data; if it reads data.path, it needs the same copy",
+                 run_cause::older_release);
+  }
+  has_other_data_ = found.data == finding::conflicting;
+  if (!has_other_data_) return true;
+  count(peer_.totals().failures[connection_failure::settings]);
+  rejected_here_ = rejection{rejection::kind::other_settings, "the data"};
+  if (before.data == found.data) return false;
+  peer_.report(
+      settings.sharing == data_sharing::differs
+          ? "is rejected: the hosts' data differ, and it takes them for one copy; update it if it "
+            "is of an earlier release, and begin a new run at all hosts"
+          : "is rejected: its data differ, and the run has begun on one shared copy; "
+            "give all hosts that copy, or begin a new run at all hosts",
+      run_cause::host_rejected);
+  if (settings.on_mismatch) settings.on_mismatch(peer_.listed().name, "the data");
   return false;
 }
 

@@ -6,6 +6,7 @@
 
 #include "actors/network/host/bans/rejection.hpp"
 #include "actors/network/host/courier/courier_context.hpp"
+#include "actors/network/host/courier/input_comparison.hpp"
 #include "actors/network/host/wire/sealed_line.hpp"
 
 namespace starling::actors {
@@ -38,10 +39,14 @@ class peer_gate {
   [[nodiscard]] bool has_same_marks() const;
   /// `theirs`: null for an earlier release, which sends none.
   bool accept_settings(const messages::posting* theirs);
+  /// A seat gets a new one with each guest.
+  input_comparison& inputs() { return *inputs_; }
+  /// Reports what is new among complete findings. Returns whether the other host is admitted.
+  bool accept_inputs(const input_comparison::findings& found);
 
   [[nodiscard]] const std::optional<rejection>& rejected_here() const { return rejected_here_; }
   [[nodiscard]] bool rejected_there() const { return rejected_there_.has_value(); }
-  [[nodiscard]] bool has_other_settings() const { return !mismatch_.empty(); }
+  [[nodiscard]] bool has_other_settings() const { return !mismatch_.empty() || has_other_data_; }
   /// The label of the list of hosts that the other host runs, if that is another.
   [[nodiscard]] const std::string& other_list() const { return other_list_; }
   /// The lines that follow the announced settings.
@@ -55,6 +60,9 @@ class peer_gate {
   const courier_context& peer_;
   line_terms terms_;
   std::optional<sealed_line> line_;
+  std::optional<input_comparison> inputs_;
+  input_comparison::findings reported_inputs_;
+  bool has_other_data_ = false;  ///< It is rejected for that.
   std::optional<rejection> rejected_here_;
   std::optional<rejection> rejected_there_;
   std::string last_guest_;  ///< Its peer id.

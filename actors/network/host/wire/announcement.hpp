@@ -11,7 +11,7 @@
 
 namespace starling::actors {
 
-enum class host_activity : std::uint8_t { run, calls, start_exchange };
+enum class host_activity : std::uint8_t { run, calls, start_exchange, data_comparison };
 
 inline constexpr std::string_view announcement_topic = "starling/activity";
 

@@ -85,6 +85,21 @@ TEST_CASE("parameters pass a gateway in both directions") {
   }
 }
 
+TEST_CASE("all hosts learn that one has met other data, also through a gateway") {
+  for (const bool differ : {false, true}) {
+    starting_hosts hosts;
+    hosts.options.hosts.list[2].gateway = "b";
+    for (const std::size_t host : {0U, 1U, 2U}) hosts.begin(host, "");
+    hosts.connect(0, 1);
+    hosts.deliver();
+    hosts.connect(1, 2);
+    if (differ) hosts.step(2, call_event::other_data{});
+    hosts.deliver();
+    for (const std::size_t host : {0U, 1U, 2U})
+      CHECK(hosts.seen(host).ended.value().data_differ == differ);
+  }
+}
+
 TEST_CASE("a slow first host is waited for, and an absent one only until start_within") {
   starting_hosts hosts;
   hosts.options.quorum = 0.6;
