@@ -3,6 +3,7 @@
 #include <numeric>
 
 #include "actors/split/split_plan.hpp"
+#include "actors/workloads/script/script_fingerprints.hpp"
 
 namespace starling::actors {
 namespace {
@@ -101,12 +102,12 @@ script_model::script_model(const swarm_options& options, const std::vector<nlohm
 host_offer script_model::offer(bool timed) {
   const auto& [node, script] = *std::ranges::min_element(
       scripts_, {}, [this](const auto& one) { return one.first.value % parts_; });
-  const auto said = script
-                        ->ask({{"do", "profile"},
-                               {"examples", examples_},
-                               {"ends", node.value % parts_ == 0},
-                               {"timed", timed}})
-                        .said;
+  const auto got = script->ask({{"do", "profile"},
+                                {"examples", examples_},
+                                {"ends", node.value % parts_ == 0},
+                                {"timed", timed}});
+  const auto& said = got.said;
+  fingerprints_ = fingerprints_in(said);
   const auto unit = [&](const char* name) {
     const auto numbers = said.at(name).get<std::array<std::uint64_t, 4>>();
     return optimizers::unit_profile{numbers[0], numbers[1], numbers[2], numbers[3]};

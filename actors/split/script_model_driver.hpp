@@ -17,6 +17,10 @@ class script_model final : public split_model {
 
   /// What goes with the model's weights, by name. Only a stage 0 has any.
   [[nodiscard]] const std::map<std::string, std::string>& files() const { return files_; }
+  /// For `plug_ins::fingerprints`; known once there is an `offer`.
+  [[nodiscard]] const std::map<std::string, std::string>& fingerprints() const {
+    return fingerprints_;
+  }
   /// Lets the scripts run to their ends.
   void finish();
 
@@ -24,6 +28,7 @@ class script_model final : public split_model {
   std::size_t parts_, examples_;
   std::map<messages::node_id, std::shared_ptr<script_process>> scripts_;
   std::map<std::string, std::string> files_;
+  std::map<std::string, std::string> fingerprints_;
 };
 
 }  // namespace starling::actors

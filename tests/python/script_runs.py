@@ -72,6 +72,18 @@ class Folder:
                 one.kill()
         return [json.loads((self.path / name / "run.json").read_text()) for name in fleet.names]
 
+    def started_hosts(self, *flags):
+        """Returns a fleet that has a host with one node for each list of flags. Close it."""
+        fleet = hosts.Fleet(PROGRAM, self.path, [f"127.0.0.1:{port}" for port in
+                                                 hosts.free_ports(len(flags))], nodes_each=1)
+        sections = {**self.sections, "swarm": {"nodes": len(flags)},
+                    "script": {"file": str(self.script), "python": sys.executable}}
+        fleet.write("".join(f"{name}: {json.dumps(one)}\n" for name, one in sections.items())
+                    + "hosts:\n  start_within: 5min\n")
+        fleet.flags = dict(zip(fleet.names, flags))
+        fleet.start()
+        return fleet
+
     @contextlib.contextmanager
     def federation(self, data=(), **policy):
         """Yields the consortium, whose `train` submits the script and has it approved."""

@@ -8,6 +8,7 @@
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "deploy/library/state/model_fingerprints.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
 #include "messages/text/hexadecimal.hpp"
@@ -56,6 +57,8 @@ void whole_run::identify_run() {
   run.checkpoint_notes["nonce"] = terms.nonce;
   if (auto text = fingerprints_.text(); !text.empty())
     run.checkpoint_notes[fingerprints_note] = std::move(text);
+  if (!own_.fingerprints.empty())
+    run.checkpoint_notes[model_fingerprints_note] = actors::to_lines(own_.fingerprints);
   if (wishes_.host)
     run.checkpoint_notes[actors::own_nodes_note] =
         actors::own_nodes_text(options_, wishes_.host->name);

@@ -12,6 +12,7 @@
 #include "actors/core/identity/run_identity.hpp"
 #include "deploy/library/resume/stored_schema.hpp"
 #include "deploy/library/state/first_data.hpp"
+#include "deploy/library/state/model_fingerprints.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -180,7 +181,8 @@ data_names whole_run::resume(actors::plug_ins& own) {
     change = read->note(actors::changed_sites_note);
   }
   if (read && change.empty()) {
-    change = compare_inputs(*read);
+    change = refuse_other_model(own.fingerprints, *read);
+    if (change.empty()) change = compare_inputs(*read);
     if (!change.empty() && !wishes_.restart_if_changed)
       throw invalid_swarm("--resume", change, {run_cause::other_checkpoint});
   }

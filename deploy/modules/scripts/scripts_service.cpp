@@ -8,6 +8,7 @@
 #include "actors/core/compatibility/swarm_facts.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/workloads/process/process_answers.hpp"
+#include "actors/workloads/script/script_fingerprints.hpp"
 #include "actors/workloads/script/script_member_driver.hpp"
 #include "actors/workloads/script/script_plug_ins.hpp"
 #include "deploy/library/service/registry.hpp"
@@ -208,6 +209,7 @@ class scripts_service final : public run_service {
     script.trains = how_.train;
     if (!initial_.empty()) return;
     own.initial = initial_ = got.parameters;
+    own.fingerprints = actors::fingerprints_in(got.said);
     own.layout =
         actors::layout_in_answer(got.said.value("layout", nlohmann::json()), initial_.size());
     if (own.layout.empty()) script.supervisor->process()->refuse("its parameters and their layout");

@@ -7,6 +7,7 @@
 #include "actors/split/split_plan.hpp"
 #include "deploy/library/own_host_driver.hpp"
 #include "deploy/library/service/registry.hpp"
+#include "deploy/library/state/model_fingerprints.hpp"
 #include "deploy/modules/scripts/script_places.hpp"
 #include "deploy/modules/split/stage_files_driver.hpp"
 #include "deploy/modules/split/stage_metrics_driver.hpp"
@@ -88,6 +89,10 @@ class split_service final : public run_service {
     state.show_metrics(std::make_shared<stage_metrics>(stages_));
   }
 
+  [[nodiscard]] actors::setting_map fingerprints() const {
+    return scripts_ ? scripts_->fingerprints() : actors::setting_map();
+  }
+
   void start(actors::run_settings& settings) override { group_->interrupt = settings.interrupt; }
 
   void finish(run_result& result) override {
@@ -145,8 +150,10 @@ class split_service final : public run_service {
     const auto show = [this](const actors::plan& place) {
       state_.show_metrics(std::make_shared<actors::host_metrics>(place.between_hosts));
     };
+    auto flags = *wishes.host;
+    flags.fingerprints = fingerprints();
     auto met = meet_as_host(
-        *wishes.host, state_.options, wishes.on_news, show,
+        flags, state_.options, wishes.on_news, show,
         [&](const auto& place, const auto& settings) -> notice_exchanger::result_type {
           auto all = actors::exchange_notices(
               place, settings, content, wishes.interrupt != nullptr ? *wishes.interrupt : never);
@@ -200,7 +207,12 @@ class split_service final : public run_service {
 void register_split(registry& into) {
   into.prepare_split = [](run_state& state, actors::plug_ins& own,
                           const checkpoint_store& store) -> std::unique_ptr<run_service> {
-    return std::make_unique<split_service>(state, own, store);
+    auto service = std::make_unique<split_service>(state, own, store);
+    own.fingerprints = service->fingerprints();
+    if (auto why = own.resumed ? refuse_other_model(own.fingerprints, *own.resumed) : "";
+        !why.empty())
+      throw invalid_swarm("--resume", why, {run_cause::other_checkpoint});
+    return service;
   };
 }
 

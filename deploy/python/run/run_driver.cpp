@@ -76,6 +76,10 @@ void add_members(actors::plug_ins& own, const object& options,
   if (!options.at("shares_model").as_bool()) {
     own.initial = start;
     add_layout(own, options);
+    if (options.has("fingerprints")) {
+      for (const auto& one : options.at("fingerprints").as_vector())
+        own.fingerprints[one[0].as_text()] = one[1].as_text();
+    }
     own.clients_apply_scaffold = supports(options, "scaffold");
     own.clients_clip_rows = supports(options, "row_privacy");
     own.lone_clients = [lone = context_of(options, "lone_member", errors),

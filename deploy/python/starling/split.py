@@ -47,6 +47,9 @@ class Model:
     def _files(self) -> dict[str, bytes]:
         return {}
 
+    def _fingerprints(self) -> dict[str, str]:
+        return {}
+
 
 class Decoder(Model):
     """A language model of Hugging Face: GPT-2, Llama, Mistral, Qwen2 or Qwen3, in float32.
@@ -75,6 +78,9 @@ class Decoder(Model):
 
     def _files(self) -> dict[str, bytes]:
         return dict(self._parts.files())
+
+    def _fingerprints(self) -> dict[str, str]:
+        return dict(self._parts.fingerprints())
 
 
 def train(model: Model, optimizer: Callable[[list[Any]], Any],

@@ -1,4 +1,5 @@
 """PyTorch stages, against the unsplit model."""
+import contextlib
 import runpy
 import subprocess
 
@@ -9,6 +10,7 @@ import transformers
 
 import starling
 from script_runs import APPS, PROGRAM, Folder
+from starling._torch.stage_unit import Unit
 
 ROWS = runpy.run_path(APPS / "split_script.py")["ROWS"]
 Causal = transformers.AutoModelForCausalLM
@@ -102,3 +104,32 @@ def test_what_cannot_be_split_is_named(tmp_path):
     assert "training changes the buffer" in folder.said
     folder.run("split.parts=1", status=1)
     assert "split.parts of 2 or more" in folder.said
+
+
+def test_a_checkpoint_of_another_base_model_is_rejected(tmp_path):
+    model, folder = saved_decoder(tmp_path, "llama"), two_stages(tmp_path, 2)
+    saving = ("--config=folder=base", "--config=lora=true", "checkpoint.every=1",
+              "checkpoint.path=checkpoint")
+    folder.run(*saving)
+    folder.run(*saving, "rounds.max=3", "--resume=checkpoint")
+    model.model.layers[2].mlp.up_proj.weight.data += 1
+    model.save_pretrained(tmp_path / "base", max_shard_size="10KB")
+    folder.run(*saving, "rounds.max=4", "--resume=checkpoint", status=2)
+    assert "the checkpoint is of another model, which differs in the weights in" in folder.said
+
+
+def test_a_block_rejects_the_state_of_one_with_other_frozen_parameters():
+    first, other = (Unit({"blocks.0": torch.nn.Linear(2, 2).requires_grad_(False)}) for _ in "ab")
+    first.restore(bytes(first.save()))
+    with pytest.raises(ValueError, match="other frozen parameters in blocks.0"):
+        other.restore(bytes(first.save()))
+
+
+def test_hosts_with_different_base_models_reject_each_other(tmp_path):
+    model = saved_decoder(tmp_path, "llama")
+    model.model.layers[2].mlp.up_proj.weight.data += 1
+    model.save_pretrained(tmp_path / "other", max_shard_size="10KB")
+    fleet = two_stages(tmp_path, 2).started_hosts(["--config=folder=base", "--config=lora=true"],
+                                                  ["--config=folder=other", "--config=lora=true"])
+    with contextlib.closing(fleet):
+        assert fleet.wait_for_line("a", lambda line: "differ in the weights in model-" in line)

@@ -8,6 +8,7 @@ from typing import Any, Callable, Iterator, Mapping
 
 import numpy as np
 
+from starling._members import configuration
 from starling._members import start as starts
 from starling._members.factory import defines
 from starling._members.failures import Failures
@@ -114,7 +115,8 @@ class LocalMembers:
                 "rows": lambda node: getattr(self._clients.get(node), "_rows", 0),
                 "layout": [(start.labels.get(name, name), begin, size, name in statistics)
                            for name, begin, size in layout.blocks()],
-                "shares_model": self.shares_model, "supports": start.supports}
+                "shares_model": self.shares_model, "supports": start.supports,
+                "fingerprints": list(self._fingerprints().items())}
 
     def prepare_to_resume(self) -> None:
         self._resumes = True
@@ -206,6 +208,17 @@ class LocalMembers:
             self._plan.warn(f"this host has no member, so its model lacks the frozen parameters "
                             f"{shortened(missing)}: load it with strict=False")
         return {name: tensors[source] for name, source in sources.items() if source in tensors}
+
+    def _fingerprints(self) -> dict[str, str]:
+        """The runtime compares them with a checkpoint, and with hosts that come late."""
+        hooks = self._hooks.get(self._first)
+        if hooks is None:
+            return {}
+        found = configuration.fingerprints(hooks.configuration)
+        # A member's own state has these hashes too, and names the parameters that differ.
+        if self._plan.info["host"] and (large := hooks.frozen_hashes()):
+            found["the large frozen parameters"] = " ".join(large.values())
+        return found
 
     def _must_repeat(self) -> bool:
         """Dropout draws from one global generator, so with a seed its members take turns."""

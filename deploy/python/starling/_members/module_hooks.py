@@ -22,6 +22,7 @@ class ModuleHooks(abc.ABC):
     small_frozen: list[str]  # those of `frozen` that are sent and saved
     local: list[str]  # buffers that cannot be averaged
     aliases: dict[str, str]  # a tied entry, and the first entry with the same memory
+    configuration: dict[str, str]  # see `configuration_of`
     has_adapter: bool  # it is a PEFT model with one adapter
 
     @abc.abstractmethod

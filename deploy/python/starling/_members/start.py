@@ -6,7 +6,7 @@ import importlib
 import json
 from typing import Any, Callable, Mapping
 
-from starling._members import tensor_file, tensor_format
+from starling._members import configuration, tensor_file, tensor_format
 from starling._members.factory import defines
 from starling._members.matching import Source, Target, is_positional, match
 from starling._members.module_hooks import ModuleHooks
@@ -32,6 +32,7 @@ class Start:
     buffers: list[str] = dataclasses.field(default_factory=list)  # shared, but not trained
     frozen_hashes: dict[str, str] | None = None  # by name; earlier releases send none
     labels: dict[str, str] = dataclasses.field(default_factory=dict)  # see `label_personal`
+    configuration: dict[str, str] = dataclasses.field(default_factory=dict)  # as a host sent it
 
 
 def source_of(initial_parameters: Any, start_from: str | None, warn: Warn) -> Source | None:
@@ -92,7 +93,8 @@ def to_payload(start: Start, hooks: ModuleHooks | None) -> bytes:
     notes = {"shared": list(start.shared), "by_name": start.by_name, "supports": start.supports,
              "names": start.names, "aliases": start.aliases, "frozen_hash": frozen_hash,
              "buffers": start.buffers, "labels": start.labels,
-             "frozen_hashes": hooks.frozen_hashes() if hooks else None}
+             "frozen_hashes": hooks.frozen_hashes() if hooks else None,
+             "configuration": hooks.configuration if hooks else {}}
     return tensor_format.encode({**start.shared, **unshared}, {"start": json.dumps(notes)})
 
 
@@ -108,7 +110,8 @@ def from_payload(payload: bytes) -> Start:
                      {str(a): str(b) for a, b in notes["aliases"].items()},
                      tensors, str(notes["frozen_hash"]), [str(one) for one in notes["buffers"]],
                      None if hashes is None else {name: str(one) for name, one in hashes.items()},
-                     {name: str(one) for name, one in notes.get("labels", {}).items()})
+                     {name: str(one) for name, one in notes.get("labels", {}).items()},
+                     {name: str(one) for name, one in notes.get("configuration", {}).items()})
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise ValueError(f"the first host's initial parameters cannot be read: {error}") from None
 
@@ -125,6 +128,9 @@ def adopt(start: Start, hooks: ModuleHooks | None, first: Start, warn: Warn) -> 
         differing = sorted(set(first.shared) ^ set(hooks.shared)) or "their order"
         raise ValueError(f"{label} trains other parameters than this host's; they differ in "
                          f"{differing if isinstance(differing, str) else shortened(differing)}")
+    if other := configuration.difference(hooks.configuration, first.configuration):
+        raise ValueError(f"the first node's model has {other}; all nodes need the same "
+                         "configuration, so name the labels in the code and not from the data")
     if other := hooks.other_frozen(first.frozen_hashes, first.frozen_hash):
         raise ValueError(f"{label} has {other}, and they are too large to be sent: load the same "
                          "file on every host, or call torch.manual_seed before making the module")

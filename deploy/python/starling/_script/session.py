@@ -144,6 +144,7 @@ class Session:
                          if not is_statistic]
         link.send({"parameters": options["start"].size, "rows": self.client.rows,
                    "evaluates": self.client.evaluation is not None,
+                   "fingerprints": dict(options["fingerprints"]),
                    "layout": [{"name": name, "size": size, "statistics": is_statistic}
                               for name, _, size, is_statistic in options["layout"]]},
                   options["start"])

@@ -109,6 +109,7 @@ class Stage:
         block = unit.profile(
             lambda: self._checked(unit.modules["blocks.0"](hidden.clone()), "block 0"),
             line["timed"])
+        frozen = {"the frozen parameters of block 0": unit.frozen_hash}
         ends = [0, 0, 0, 0]
         if self._leads:
             unit, targets = self._make(FIRST), self._batch([0] * line["examples"])[1]
@@ -116,7 +117,8 @@ class Stage:
                 lambda: self._figures(unit.modules["last"](hidden.clone()), targets)[0],
                 line["timed"])
         link.send({"blocks": self._model.blocks, "activations": math.prod(self._model.shape),
-                   "block": block, "ends": ends, "held_out": len(self._held_out)})
+                   "block": block, "ends": ends, "held_out": len(self._held_out),
+                   "fingerprints": {**frozen, **self._model._fingerprints()}})
 
     def _build(self, line: Line, _: Array) -> None:
         self._numbers = range(line["first"], line["first"] + line["blocks"])

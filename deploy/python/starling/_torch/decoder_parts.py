@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import copy
+import hashlib
 import importlib
 import json
 import tempfile
@@ -12,6 +13,8 @@ import torch
 from safetensors import safe_open
 from transformers import AutoConfig, AutoModelForCausalLM
 from transformers.utils import cached_file
+
+from starling._members import configuration
 
 #: Their own `forward` does nothing between the embedding, the blocks and the output layer.
 ARCHITECTURES = ("gpt2", "llama", "mistral", "qwen2", "qwen3")
@@ -40,6 +43,16 @@ class _Output(torch.nn.ModuleDict):
     def forward(self, hidden: torch.Tensor) -> Any:
         norm, head = self.values()
         return head(norm(hidden))
+
+
+def _hash_of_weights(path: Path) -> str:
+    """Leaves out the header, whose metadata depend on who has written the file."""
+    digest = hashlib.sha256()
+    with path.open("rb") as file:
+        file.seek(int.from_bytes(file.read(8), "little"), 1)
+        while piece := file.read(1 << 20):
+            digest.update(piece)
+    return digest.hexdigest()
 
 
 class DecoderParts:
@@ -98,6 +111,17 @@ class DecoderParts:
             (self._lora or self.config).save_pretrained(folder)
             paths = [*Path(folder).iterdir(), *map(self._find, () if self._lora else OTHER_FILES)]
             return {path.name: path.read_bytes() for path in paths if path}
+
+    def fingerprints(self) -> dict[str, str]:
+        """Of the configuration, and of those files of weights that this machine has."""
+        found = configuration.fingerprints(configuration.configuration_of(self._whole))
+        for file in sorted(set(self._shards.values())) or ["model.safetensors"]:
+            path = cached_file(self._name, file, local_files_only=True,
+                               _raise_exceptions_for_missing_entries=False,
+                               _raise_exceptions_for_connection_errors=False)
+            if path:
+                found[f"the weights in {file}"] = _hash_of_weights(Path(path))
+        return found
 
     def _add_adapters(self, lora: Any) -> None:
         peft = importlib.import_module("peft")

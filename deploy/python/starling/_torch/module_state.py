@@ -9,6 +9,7 @@ from typing import Any, Iterable, Mapping
 
 import torch
 
+from starling._members.configuration import configuration_of, difference
 from starling._members.layout import TRAVELLING_FLOAT_MAX
 from starling._members.module_hooks import FROZEN_BYTES_MAX, ModuleHooks
 from starling._members.returns import require_names, shortened
@@ -31,6 +32,7 @@ class ModuleState(ModuleHooks):
         self.names = list(entries)
         self.shared, self.frozen, self.local, self.aliases = [], [], [], {}
         self.has_adapter = len(getattr(module, "peft_config", ())) == 1
+        self.configuration = configuration_of(module)
         self._borrowed: dict[str, torch.Tensor] = {}  # the other member's parameter, by name
         self._lends = False
         constant = set(map(id, fixed))
@@ -100,6 +102,8 @@ class ModuleState(ModuleHooks):
         differing = [name for name in own if own[name].shape != theirs[name].shape]
         if differing:
             raise ValueError(f"the shapes of {shortened(differing)} differ")
+        if other := difference(self.configuration, first.configuration):
+            raise ValueError(f"the second has {other}")
         if self.shared != first.shared:
             names = sorted(set(self.shared) ^ set(first.shared))
             raise ValueError(f"{shortened(names)} are frozen or tied in only one of them"

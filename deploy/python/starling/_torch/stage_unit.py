@@ -1,11 +1,15 @@
 """One block of a split model, or its two ends, with an optimizer of its own."""
 from __future__ import annotations
 
+import functools
 import io
 import time
 from typing import Any, Callable
 
 import torch
+
+from starling._members.tensor_file import hash_of_tensors
+from starling._members.tensors import to_tensor
 
 
 def seed_for(seed: int, unit: int) -> None:
@@ -40,6 +44,13 @@ class Unit:
                 for name, one in module.state_dict(prefix=prefix + ".", keep_vars=True).items()
                 if isinstance(one, torch.Tensor) and not isinstance(one, torch.nn.Parameter)}
 
+    @functools.cached_property
+    def frozen_hash(self) -> str:
+        """Of the parameters that are not trained; empty if there are none."""
+        frozen = [one for one in self.parameters if not one.requires_grad]
+        return hash_of_tensors({str(i): to_tensor(one) for i, one in enumerate(frozen)}
+                               ) if frozen else ""
+
     def add_optimizer(self, optimizer: Callable[..., Any], scheduler: Callable[..., Any] | None
                       ) -> None:
         if self.trained:
@@ -66,11 +77,16 @@ class Unit:
             one.grad = None
 
     def save(self) -> memoryview:
-        torch.save([one.state_dict() for one in self._stepped], data := io.BytesIO())
+        states = [one.state_dict() for one in self._stepped]
+        torch.save({"states": states, "frozen_hash": self.frozen_hash}, data := io.BytesIO())
         return data.getbuffer()
 
     def restore(self, data: bytes) -> None:
-        states = torch.load(io.BytesIO(data), weights_only=True)
+        saved = torch.load(io.BytesIO(data), weights_only=True)
+        states = saved if isinstance(saved, list) else saved["states"]  # earlier releases: a list
+        if states is not saved and saved["frozen_hash"] != self.frozen_hash:
+            raise ValueError(f"the checkpoint was saved with other frozen parameters in "
+                             f"{', '.join(self.modules)}: load the same base model")
         if len(states) != len(self._stepped):
             raise ValueError("the checkpoint was saved with another optimizer or scheduler")
         for one, state in zip(self._stepped, states):
