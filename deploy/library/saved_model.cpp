@@ -5,6 +5,9 @@
 #include <utility>
 
 #include "deploy/library/extension/installed_model.hpp"
+#include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/inference/model_examples.hpp"
 
 namespace starling {
@@ -17,10 +20,64 @@ Value value_of(messages::result<Value, std::string> read) {
   return *std::move(read);
 }
 
+/// What is known of the model of trainers that hold it themselves.
+class bare_parameters final : public optimizers::model {
+ public:
+  bare_parameters(std::size_t dimension, std::vector<optimizers::parameter_block> layout)
+      : dimension_(dimension), layout_(std::move(layout)) {}
+
+  [[nodiscard]] std::size_t dimension() const override { return dimension_; }
+  [[nodiscard]] std::vector<optimizers::parameter_block> layout() const override { return layout_; }
+  [[nodiscard]] std::size_t features() const override { return 0; }
+  void initialise(std::span<float>, messages::random_source&) const override { reject_use(); }
+  double gradient(std::span<const float>, const optimizers::batch&,
+                  std::span<float>) const override {
+    reject_use();
+  }
+  [[nodiscard]] optimizers::evaluation evaluate(std::span<const float>,
+                                                const optimizers::batch&) const override {
+    reject_use();
+  }
+
+  [[noreturn]] static void reject_use() {
+    throw std::runtime_error(
+        "only the trainers know how to compute this model: give them details().parameters");
+  }
+
+ private:
+  std::size_t dimension_;
+  std::vector<optimizers::parameter_block> layout_;
+};
+
+/// None unless a run has written the file without knowing the model.
+std::optional<optimizers::trained_model> read_bare_parameters(
+    const std::filesystem::path& path) try {
+  auto file = optimizers::stored_model({path}).read_all();
+  const auto has = [&file](const char* note) { return file.metadata.contains(note); };
+  if (!has("model_hash") || has("features") || has("members") || has(optimizers::reader_key))
+    return std::nullopt;
+  optimizers::trained_model bare;
+  bare.network = std::make_shared<const bare_parameters>(file.parameters.size(), file.layout);
+  bare.parameters = std::move(file.parameters);
+  return bare;
+} catch (const std::runtime_error&) {
+  return std::nullopt;
+}
+
+optimizers::trained_model read_saved_model(const std::filesystem::path& path) {
+  auto read = optimizers::read_trained_model(path, deploy::installed_model);
+  auto bare = read ? std::nullopt : read_bare_parameters(path);
+  return bare ? *std::move(bare) : value_of(std::move(read));
+}
+
+void require_network(const optimizers::trained_model& model) {
+  if (dynamic_cast<const bare_parameters*>(model.network.get()) != nullptr)
+    bare_parameters::reject_use();
+}
+
 }  // namespace
 
-saved_model::saved_model(const std::filesystem::path& path)
-    : model_(value_of(optimizers::read_trained_model(path, deploy::installed_model))) {}
+saved_model::saved_model(const std::filesystem::path& path) : model_(read_saved_model(path)) {}
 
 saved_model::saved_model(const std::filesystem::path& path,
                          const std::shared_ptr<const optimizers::model>& own)
@@ -29,6 +86,7 @@ saved_model::saved_model(const std::filesystem::path& path,
 
 optimizers::predictions saved_model::predict(std::vector<float> examples,
                                              const std::string& site) const {
+  require_network(model_);
   if (examples.size() % inputs() != 0) {
     throw std::invalid_argument(std::to_string(examples.size()) + " numbers are not examples of " +
                                 std::to_string(inputs()) + " inputs each");
@@ -55,6 +113,7 @@ optimizers::predictions saved_model::predict_file(const std::filesystem::path& f
 optimizers::predictions saved_model::predict_file_with_reader(const std::filesystem::path& file,
                                                               reader_version reader,
                                                               const std::string& site) const {
+  require_network(model_);
   auto read = value_of(optimizers::read_examples(
       model_, {.file = file.string(), .written = {.reader = reader}, .site = site}));
   auto predicted = optimizers::predict(model_, read.examples);
@@ -65,6 +124,7 @@ optimizers::predictions saved_model::predict_file_with_reader(const std::filesys
 
 std::string saved_model::generate(std::string_view prompt,
                                   const optimizers::generation& how) const {
+  require_network(model_);
   auto text = optimizers::generate(model_, prompt, how);
   if (!text) throw std::invalid_argument(text.error());
   return *std::move(text);

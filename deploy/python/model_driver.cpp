@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "deploy/library/extension/installed_model.hpp"
 #include "deploy/library/saved_model.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/python/arrays_driver.hpp"
@@ -28,7 +29,10 @@ std::vector<std::string> printable_texts(std::vector<std::string> texts) {
 }
 
 object load_model(const object& arguments) {
-  auto model = std::make_unique<saved_model>(arguments[0].as_text());
+  // Unlike `saved_model(path)` this rejects bare parameters, which the functions below cannot use.
+  auto read = optimizers::read_trained_model(arguments[0].as_text(), deploy::installed_model);
+  if (!read) throw std::runtime_error(read.error());
+  auto model = std::make_unique<saved_model>(std::in_place, *std::move(read));
   const auto& details = model->details();
   auto loaded = object::dict();
   loaded.set("warnings", printable_texts(model->warnings()));

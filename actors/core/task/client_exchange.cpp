@@ -94,6 +94,19 @@ std::shared_ptr<const optimizers::partial_model> add_personal_layers(plan& run, 
 
 }  // namespace
 
+void start_clients_from(messages::tensor start, plug_ins& own) {
+  own.initial = std::move(start);
+  wrap_clients(own.strategies, [start = own.initial](client_pointer client, messages::node_id id) {
+    if (const auto size = client->parameters().size(); size != start.size()) {
+      throw std::runtime_error("node " + std::to_string(id.value) + " has " + std::to_string(size) +
+                               " parameters, and the first node has " +
+                               std::to_string(start.size()));
+    }
+    optimizers::go_on_from(*client, start, {});
+    return client;
+  });
+}
+
 bool ask_first_client(const swarm_options& options, messages::node_id node, plug_ins& own) {
   const bool external =
       own.external_clients || std::holds_alternative<strategy::process>(options.strategy);
@@ -109,16 +122,7 @@ bool ask_first_client(const swarm_options& options, messages::node_id node, plug
   if (own.layout.empty() && personal_parts(options).empty())
     own.layout = {{"parameters", 0, {first->parameters().size()}}};
   if (!own.initial.empty()) return false;
-  own.initial = first->parameters();
-  wrap_clients(own.strategies, [start = own.initial](client_pointer client, messages::node_id id) {
-    if (const auto size = client->parameters().size(); size != start.size()) {
-      throw std::runtime_error("node " + std::to_string(id.value) + " has " + std::to_string(size) +
-                               " parameters, and the first node has " +
-                               std::to_string(start.size()));
-    }
-    optimizers::go_on_from(*client, start, {});
-    return client;
-  });
+  start_clients_from(first->parameters(), own);
   return true;
 }
 

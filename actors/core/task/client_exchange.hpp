@@ -6,7 +6,10 @@
 namespace starling::actors {
 
 // Gives clients with a model of their own what the library's learners have where updates are
-// exchanged. Both functions throw invalid_swarm.
+// exchanged. These functions throw invalid_swarm.
+
+/// Makes `start` the first model of all clients. Making one of another size throws runtime_error.
+void start_clients_from(messages::tensor start, plug_ins& own);
 
 /// Where the settings need a common first model or its names, and `own` lacks them, takes them from
 /// the client of `node`. Returns whether that has become the first model.

@@ -8,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include "actors/core/task/client_exchange.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/security/files/encrypted_input.hpp"
@@ -71,6 +72,15 @@ swarm_options with_start_model(swarm_options options,
 void start_from_model(const std::filesystem::path& path, const swarm_options& options,
                       actors::plug_ins& own) {
   own.start_notes = notes_of_model(path);
+  if (own.accepts_other_start) {
+    auto saved = start_or_throw(read_flat_parameters(path));
+    if (saved.size() != own.initial.size()) {
+      throw invalid_swarm("--start-from", path.string() + " holds " + std::to_string(saved.size()) +
+                                              " parameters, and the trainers' initial model has " +
+                                              std::to_string(own.initial.size()));
+    }
+    return actors::start_clients_from(std::move(saved), own);
+  }
   if (!own.strategies || !std::holds_alternative<strategy::process>(options.strategy)) {
     own.start = [path](const optimizers::model& learned) {
       return start_or_throw(optimizers::read_parameters(path, learned));
