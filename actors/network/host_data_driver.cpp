@@ -14,6 +14,7 @@
 #include "actors/core/topology/edge_limit.hpp"
 #include "actors/network/host/exchange_driver.hpp"
 #include "actors/network/host/guests/seat.hpp"
+#include "actors/network/host/wire/example_form.hpp"
 #include "actors/network/membership/host_lists.hpp"
 #include "actors/privacy/private_data.hpp"
 
@@ -374,6 +375,26 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
   }
   auto examples = fit_by_names(*shared, *mine_alone, has_data, **said, own);
   if (!examples) return failure{examples.error()};
+  add_other_hosts(*examples, hosts, here);
+  return host_data{*std::move(examples), *std::move(said)};
+}
+
+result<host_data, no_host_data> agree_on_examples(const std::shared_ptr<const plan>& shared,
+                                                  const host_settings& settings,
+                                                  const optimizers::data_split& own,
+                                                  const std::atomic<bool>& interrupt) {
+  const auto& hosts = shared->options.hosts.list;
+  const auto& here = hosts[shared->home->here()];
+  const auto form = here.is_site() ? example_form(own, balances_classes(shared->options)) : "";
+  auto said = exchange_notices(shared, settings, {form.begin(), form.end()}, interrupt);
+  if (!said) return failure{no_host_data{said.error(), true}};
+  const auto authors = authors_of(**said, *shared);
+  std::vector<told_example_form> forms;
+  for (const auto& one : (*said)->all)
+    forms.push_back({authors[one.host].name, {one.content.begin(), one.content.end()}});
+  auto examples = fit_to_forms(own, forms);
+  if (!examples) return failure{no_host_data{examples.error()}};
+  examples->members = {{here.name, own.train->size(), own.test ? own.test->size() : 0}};
   add_other_hosts(*examples, hosts, here);
   return host_data{*std::move(examples), *std::move(said)};
 }

@@ -43,4 +43,9 @@ messages::result<host_data, no_host_data> agree_on_data(std::shared_ptr<const pl
                                                         const std::filesystem::path& own,
                                                         const std::atomic<bool>& interrupt);
 
+/// The same for examples that a program has in memory. They are only compared, see `example_form`.
+messages::result<host_data, no_host_data> agree_on_examples(
+    const std::shared_ptr<const plan>& shared, const host_settings& settings,
+    const optimizers::data_split& own, const std::atomic<bool>& interrupt);
+
 }  // namespace starling::actors

@@ -26,6 +26,7 @@
 #include "deploy/library/host_list_files_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/library/state/script_code.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -204,7 +205,7 @@ void forget_connections(actors::host_counters& counters) {
 actors::news_callback news_of_hosts(const news_listener& on_news) {
   if (!on_news) return {};
   return [on_news](std::string_view host, std::string_view news, run_cause cause) {
-    on_news({run_news::kind::remark,
+    on_news({cause == run_cause::code_warning ? run_news::kind::warning : run_news::kind::remark,
              "host " + printable(host) + ": " + printable(news),
              std::string(host),
              false,
@@ -245,6 +246,8 @@ void bind_settings(const host_flags& flags, const actors::plan& run, actors::hos
   if (run.lists) binding[actors::host_list_setting] = actors::label_of(run.lists->latest());
   if (run.reinforcement)
     binding["the environment"] = run.environment_description + run.environment_keys;
+  binding.insert(flags.fingerprints.begin(), flags.fingerprints.end());
+  if (run.options.script.enabled()) into.script_digest = digest_of_script(run.options.script.file);
   if (!flags.invitation.empty()) return;  // a guest takes the model as it finds it
   if (!flags.start_fingerprint.empty())
     binding["the model of --start-from"] = flags.start_fingerprint;
@@ -264,6 +267,25 @@ std::shared_ptr<actors::host_settings> settings_from_flags(const host_flags& fla
   if (auto agreed = messages::decode<messages::notices>(flags.notices); agreed && agreed->settled)
     settings->notices = std::make_shared<const messages::notices>(*std::move(agreed));
   return settings;
+}
+
+messages::result<agreed_host, host_error> meet_with_own_data(
+    const host_flags& flags, const swarm_options& options, const news_listener& on_news,
+    const std::function<void(const actors::plan&)>& on_waiting, const auto& agree) {
+  optimizers::data_split examples;
+  auto met =
+      meet_as_host(flags, options, on_news, on_waiting,
+                   [&](const auto& shared, const auto& settings) -> notice_exchanger::result_type {
+                     auto agreed = agree(shared, settings);
+                     if (!agreed) {
+                       const auto& [why, alone, cause] = agreed.error();
+                       return messages::failure{host_error{{}, alone ? "" : "data", why, cause}};
+                     }
+                     examples = std::move(agreed->examples);
+                     return std::move(agreed->notices);
+                   });
+  if (met) met->examples = std::move(examples);
+  return met;
 }
 
 }  // namespace
@@ -356,19 +378,27 @@ messages::result<agreed_host, host_error> agree_as_host(
         "data.path names the same data for all hosts (accepted: a table or a folder of "
         "pictures with {host} in its path, of which each host has its own)");
   }
-  optimizers::data_split examples;
-  auto met =
-      meet_as_host(flags, options, on_news, on_waiting,
-                   [&](const auto& shared, const auto& settings) -> notice_exchanger::result_type {
-                     auto agreed = actors::agree_on_data(shared, settings, flags.data, interrupt);
-                     if (!agreed) {
-                       const auto& [why, alone, cause] = agreed.error();
-                       return messages::failure{host_error{{}, alone ? "" : "data", why, cause}};
-                     }
-                     examples = std::move(agreed->examples);
-                     return std::move(agreed->notices);
-                   });
-  if (met) met->examples = std::move(examples);
+  return meet_with_own_data(flags, options, on_news, on_waiting,
+                            [&](const auto& shared, const auto& settings) {
+                              return actors::agree_on_data(shared, settings, flags.data, interrupt);
+                            });
+}
+
+messages::result<agreed_host, host_error> agree_on_differing_data(
+    const host_flags& flags, const swarm_options& options,
+    const std::optional<optimizers::data_split>& in_memory, const std::atomic<bool>& interrupt,
+    const news_listener& on_news, const std::function<void(const actors::plan&)>& on_waiting) {
+  const auto marked = [](actors::host_settings settings) {
+    settings.sharing = actors::data_sharing::differs;
+    return settings;
+  };
+  auto met = meet_with_own_data(
+      flags, options, on_news, on_waiting, [&](const auto& shared, const auto& settings) {
+        return in_memory
+                   ? actors::agree_on_examples(shared, marked(settings), *in_memory, interrupt)
+                   : actors::agree_on_data(shared, marked(settings), {}, interrupt);
+      });
+  if (met) met->settings = std::make_shared<const actors::host_settings>(marked(*met->settings));
   return met;
 }
 

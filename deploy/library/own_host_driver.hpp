@@ -60,4 +60,11 @@ messages::result<agreed_host, host_error> agree_as_host(
     const host_flags& flags, const swarm_options& options, const std::atomic<bool>& interrupt,
     const news_listener& on_news, const std::function<void(const actors::plan&)>& on_waiting);
 
+/// The same for hosts that have found their copies of the data to differ. `in_memory`: the
+/// program's examples; none: this host reads `data.path`.
+messages::result<agreed_host, host_error> agree_on_differing_data(
+    const host_flags& flags, const swarm_options& options,
+    const std::optional<optimizers::data_split>& in_memory, const std::atomic<bool>& interrupt,
+    const news_listener& on_news, const std::function<void(const actors::plan&)>& on_waiting);
+
 }  // namespace starling::deploy

@@ -83,6 +83,8 @@ if(TARGET starling)
     absence_test.py ${program} GROUP soak SERIAL)
   starling_script_test("integration: hosts learn from tables of their own, and no row leaves them"
     own_data_test.py ${program} GROUP slow)
+  starling_script_test("integration: hosts compare the data that they take for one copy"
+    shared_data_test.py ${program} GROUP slow)
   starling_script_test("integration: a private run reveals rows through noisy updates only"
     privacy_test.py ${program} GROUP slow)
   starling_script_test("integration: the canary audit finds too little noise"

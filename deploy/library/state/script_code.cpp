@@ -6,6 +6,7 @@
 #include <system_error>
 #include <vector>
 
+#include "messages/types/content_hash.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 
 namespace starling::deploy {
@@ -94,6 +95,23 @@ std::set<fs::path> code_of_script(const fs::path& script) {
     }
   }
   return found;
+}
+
+std::string digest_of_script(const fs::path& script) {
+  const auto folder = fs::absolute(script).parent_path();
+  std::set<std::string> of_files;
+  for (const auto& file : code_of_script(script)) {
+    const auto source = optimizers::read_whole(folder / file);
+    auto text =
+        (file == script.filename() ? "" : file.generic_string()) + '\n' + (source ? *source : "");
+    std::erase(text, '\r');  // a checkout on Windows has the same code
+    messages::content_hash hash;
+    hash.add(std::as_bytes(std::span(text)));
+    of_files.insert(hash.hex());
+  }
+  messages::content_hash all;
+  for (const auto& one : of_files) all.add(std::as_bytes(std::span(one)));
+  return all.hex();
 }
 
 }  // namespace starling::deploy

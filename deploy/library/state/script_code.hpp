@@ -19,4 +19,7 @@ std::set<std::filesystem::path> code_of_script(const std::filesystem::path& scri
 /// The same for a file of Python; of any other file, only its name.
 std::set<std::filesystem::path> code_of_program(const std::filesystem::path& file);
 
+/// A hash of the contents of `code_of_script`, whatever the script and its folder are called.
+std::string digest_of_script(const std::filesystem::path& script);
+
 }  // namespace starling::deploy

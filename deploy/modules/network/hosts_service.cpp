@@ -1,12 +1,11 @@
 #include "actors/core/plan/update_tally.hpp"
-#include "actors/core/swarm/prepare.hpp"
-#include "actors/metrics/host_metrics_driver.hpp"
-#include "actors/network/host_data_driver.hpp"
+#include "actors/network/host/settings/host_counters.hpp"
 #include "actors/network/membership/host_quorum.hpp"
 #include "deploy/library/host_list_files_driver.hpp"
 #include "deploy/library/own_host_driver.hpp"
 #include "deploy/library/service/registry.hpp"
 #include "deploy/modules/network/deployment_view.hpp"
+#include "deploy/modules/network/host_preparation.hpp"
 #include "deploy/report/figures/report_input.hpp"
 #include "messages/codec/encode.hpp"
 #include "messages/codec/encoded_size.hpp"
@@ -14,31 +13,6 @@
 namespace starling::deploy {
 
 namespace {
-
-void show_connections(run_state& state, const actors::plan& run) {
-  state.show_metrics(std::make_shared<actors::host_metrics>(run.between_hosts));
-}
-
-void prepare_host(run_state& state, swarm_options to_run, actors::plug_ins own) {
-  const auto& wishes = state.wishes;
-  if (!wishes.host->data.empty() && strategy::as<strategy::reinforcement>(state.options.strategy)) {
-    throw invalid_swarm("--data", "a reinforcement learner reads no training data");
-  }
-  if (state.options.script.enabled() ||
-      (wishes.host->data.empty() && !actors::hosts_have_own_data(state.options))) {
-    state.ready = actors::prepare(std::move(to_run), std::move(own));
-    return;
-  }
-  static const std::atomic<bool> never{false};
-  auto agreed = agree_as_host(*wishes.host, state.options,
-                              wishes.interrupt ? *wishes.interrupt : never, wishes.on_news,
-                              [&](const actors::plan& place) { show_connections(state, place); });
-  if (!agreed) throw_host_error(agreed.error());
-  own.data = std::move(agreed->examples);
-  state.ready = actors::prepare(std::move(to_run), std::move(own));
-  agreed->move_into(state.ready.run);
-  state.host = std::move(agreed->settings);
-}
 
 /// Adds what a restarted host needs to the checkpoints, and watches for a new list.
 void prepare_restarts(run_state& state) {
@@ -98,18 +72,7 @@ class hosts_service final : public run_service {
 };
 
 std::unique_ptr<run_service> join_hosts(run_state& state) {
-  if (!state.host) {
-    // Hosts compare the defence that was asked for, which they know before they have a plan.
-    auto& defence = state.ready.run.options.aggregation;
-    const auto chosen = defence;
-    if (std::holds_alternative<rule::automatic>(state.options.aggregation.rule))
-      defence = state.options.aggregation;
-    auto mine = own_host(*state.wishes.host, state.ready.run, state.wishes.on_news);
-    defence = chosen;
-    if (!mine) throw_host_error(mine.error());
-    state.host = *std::move(mine);
-    show_connections(state, state.ready.run);
-  }
+  complete_host(state);
   prepare_restarts(state);
   tally_updates(state.ready.run);
   return make_service<hosts_service>(state);

@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include <cmath>
 #include <future>
 #include <latch>
 
@@ -12,6 +13,7 @@
 #include "actors/core/spawn/owned_actor.hpp"
 #include "deploy/embedding/swarm_actor.hpp"
 #include "tests/deploy/embedding/small_training.hpp"
+#include "tests/support/hosts_in_memory.hpp"
 #include "tests/support/scratch_folder.hpp"
 
 using namespace starling;
@@ -19,7 +21,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-enum class trainer_fault { none, silent, silent_evaluation, exits, float64 };
+enum class trainer_fault { none, silent, silent_evaluation, exits, float64, nan };
 
 /// Adds 1 to the model, which is also its loss. Nodes below `faulty` misbehave from round 3 on.
 /// It answers fits only once it has `together` of them.
@@ -39,6 +41,7 @@ caf::behavior counting_trainer(caf::event_based_actor* self, trainer_fault fault
               return ignored->push_back(self->make_response_promise());
             fit_result answer{request.model.parameters, {{10}, {}}};
             answer.parameters.mutate()[0] += 1;
+            if (what == trainer_fault::nan) answer.parameters.mutate()[0] = NAN;
             if (what == trainer_fault::float64)
               answer.parameters = messages::tensor(std::span<const double>({1.0}));
             waiting->emplace_back(self->make_response_promise(), answer);
@@ -360,4 +363,35 @@ TEST_CASE("the longest timeout of a trainer does not overflow") {
           .run();
   CHECK(result.succeeded());
   CHECK(result.rounds == 4);
+}
+
+TEST_CASE("trainer actors: one that returns NaN is left out with a warning") {
+  trainers_application app;
+  const auto result = training_by(app.trainer(trainer_fault::nan, 1), topology::mesh{}).run();
+  CHECK(result.succeeded());
+  CHECK(mentions(result, "updates of node 0 were rejected because they held NaN"));
+}
+
+TEST_CASE("trainer actors: their saved model can be loaded, and training goes on from it") {
+  trainers_application app;
+  const support::scratch_folder folder;
+  const auto six_rounds = training_by(app.trainer(), topology::star{});
+  training(six_rounds).report(folder.path()).run();
+  const saved_model saved(folder.path());
+  CHECK(saved.details().parameters.values()[0] == 6);
+  CHECK_THROWS_AS(static_cast<void>(saved.predict({1})), std::runtime_error);
+  CHECK(training(six_rounds).start_from(folder.path()).run().model.values()[0] == 12);
+  const auto larger = actor_trainers([&](auto) { return app.trainer(); }, messages::tensor(2));
+  CHECK_THROWS_AS(swarm_builder().build().train(larger).start_from(folder.path()).run(),
+                  invalid_swarm);
+}
+
+TEST_CASE("trainer actors: those of all hosts begin with the first host's model") {
+  trainers_application app;
+  const auto trainer = app.trainer();
+  const auto results = support::results_of_two_hosts([&](const swarm& both, std::size_t host) {
+    const messages::tensor own(std::vector{host == 0 ? 10.0F : 50.0F});
+    return both.train(actor_trainers([trainer](auto) { return trainer; }, own)).max_rounds(2);
+  });
+  for (const auto& result : results) CHECK(result.model.values()[0] == 12);
 }
