@@ -9,7 +9,7 @@
 #include "messages/types/content_hash.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/datasets/schema/own_examples.hpp"
-#include "optimizers/datasets/schema/own_table.hpp"
+#include "optimizers/datasets/typed/site_tables.hpp"
 
 namespace starling::actors {
 
@@ -31,7 +31,7 @@ bool assumes_one_copy(const swarm_options& o, const plug_ins& own) {
 
 std::string digest_of_examples(const optimizers::data_split& examples) {
   messages::content_hash hash;
-  for (const auto& part : {examples.train, examples.test}) {
+  for (const auto& part : {examples.train, examples.validation, examples.test}) {
     if (!part) continue;
     hash.add(part->classes);
     add_with_size(part->inputs, hash);
@@ -46,11 +46,14 @@ std::string digest_of_examples(const optimizers::data_split& examples) {
 }
 
 bool can_be_own_data(const swarm_options& o, const host_options& here) {
-  const auto* table = std::get_if<dataset::csv>(&o.data);
+  const auto data = data_options_of(o);
+  const auto* table = std::get_if<dataset::csv>(&data);
   if (table == nullptr)
-    return static_cast<bool>(optimizers::read_own_examples(here.name, data_options_of(o), o.seed));
-  if (std::error_code unknown; here.nodes == 0 && !exists(table->path, unknown)) return true;
-  return static_cast<bool>(optimizers::read_own_table(here.name, *table, o.seed));
+    return static_cast<bool>(optimizers::read_own_examples(here.name, data, o.seed));
+  if (std::error_code unknown;
+      here.nodes == 0 && !table->in_memory && !exists(table->path, unknown))
+    return true;
+  return static_cast<bool>(optimizers::read_site(here.name, *table, o.seed, {}));
 }
 
 }  // namespace starling::actors

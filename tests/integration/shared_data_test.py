@@ -92,6 +92,16 @@ class SharedData(unittest.TestCase):
             self.assertRegex(said.split("\n", 1)[1], "(?s)well.*ill")
         self.assertEqual(self.trained(fleet, "--set=data.path={host}/patients.csv"), models)
 
+    def test_edition_2_needs_only_the_path_and_the_label_for_tables_in_any_dialect(self):
+        german = patients(70).replace(",", ";").replace(".", ",")
+        fleet = self.fleet_with(patients(45), german, patients(20, rows=40).replace(",", "\t"),
+                                swarm="swarm: {edition: 2, nodes: 3}\n"
+                                      "data: {kind: csv, path: patients.csv, label: y}\nhosts:\n")
+        self.trained(fleet)
+        (self.folder / "new.csv").write_text("age,b\n46,0.5\n70,0.5\n", encoding="utf-8")
+        said, = {self.call("predict", f"{name}/out", "new.csv") for name in fleet.names}
+        self.assertRegex(said, "\nwell,.*\nill,")
+
     def test_a_host_with_one_class_and_a_coordinator_without_a_table_take_part(self):
         fleet = self.fleet_with("", patients(58), patients(58), patients(10, rows=40))
         fleet.nodes["a"], fleet.roles["a"] = 0, "coordinator"

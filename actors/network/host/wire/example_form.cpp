@@ -97,6 +97,7 @@ messages::result<optimizers::data_split, std::string> fit_to_forms(
     for (std::size_t c = 0; c < told.counts.size(); ++c) counts[c] += told.counts[c];
   }
   set_classes(own.train, classes);
+  set_classes(own.validation, classes);
   set_classes(own.test, classes);
   counts.resize(all_count ? classes : 0);
   own.class_counts = std::move(counts);
