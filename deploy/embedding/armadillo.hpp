@@ -10,8 +10,8 @@
 
 #include "actors/core/reports/run_result.hpp"
 #include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/data/memory_column.hpp"
 #include "optimizers/core/layers/parameter_block.hpp"
-#include "optimizers/datasets/columns/column_table.hpp"
 
 namespace starling {
 

@@ -34,6 +34,7 @@
 #include "messages/codec/encode.hpp"
 #include "messages/types/blake3.hpp"
 #include "optimizers/core/data/load.hpp"
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/networks/pretrained/pretrained_model.hpp"
 
 namespace starling::deploy {
@@ -284,7 +285,15 @@ messages::result<agreed_host, host_error> meet_with_own_data(
                      examples = std::move(agreed->examples);
                      return std::move(agreed->notices);
                    });
-  if (met) met->examples = std::move(examples);
+  if (!met) return met;
+  // A host may have inherited its schema from a checkpoint or a model that the others lack.
+  if (examples.schema && met->settings->binding) {
+    auto bound = std::make_shared<actors::host_settings>(*met->settings);
+    (*bound->binding)["the schema of the table"] =
+        optimizers::schema_hash(to_json(*examples.schema));
+    met->settings = std::move(bound);
+  }
+  met->examples = std::move(examples);
   return met;
 }
 

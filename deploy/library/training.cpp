@@ -8,7 +8,6 @@ namespace starling {
 training& training::max_rounds(std::uint64_t rounds) & {
   options_.rounds.max = rounds;
   options_.edition.stated_keys.emplace_back("rounds.max");
-  options_.edition.stated_keys.emplace_back("rounds.max");
   return *this;
 }
 training& training::max_evaluations(std::uint64_t calls) & {

@@ -232,6 +232,7 @@ nav:
       - Benchmarks:
           - docs/benchmarks/README.md
           - docs/benchmarks/training.md
+          - docs/benchmarks/tables.md
           - docs/benchmarks/networks.md
           - docs/benchmarks/large-models.md
           - docs/benchmarks/split.md
@@ -317,5 +318,6 @@ nav:
           - docs/decisions/0056-healing.md
           - docs/decisions/0057-schedulers.md
           - docs/decisions/0058-a-search-is-its-journal.md
+          - docs/decisions/0059-one-schema-from-profiles.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -254,6 +254,17 @@ auto check_of_changes(swarm_options options, plug_ins own) {
   };
 }
 
+void add_own_metrics(prepared& out, own_metrics metrics,
+                     std::shared_ptr<const optimizers::dataset> held_out) {
+  out.run.metrics = [metrics = std::move(metrics), of_policy = out.run.metrics,
+                     learned = out.learned,
+                     held_out = std::move(held_out)](const messages::tensor& model) {
+    auto all = of_policy ? of_policy(model) : std::map<std::string, double>();
+    all.merge(metrics({model, learned.get(), held_out.get()}));
+    return all;
+  };
+}
+
 }  // namespace
 
 void place_and_check_nodes(swarm_options& options, const plug_ins& own, const topology& graph) {
@@ -376,14 +387,7 @@ prepared prepare(swarm_options options, plug_ins own) {
                         "or layer normalisation");
   }
   const auto judged = out.data.validation ? out.data.validation : out.data.test;
-  if (own.metrics) {
-    run.metrics = [metrics = own.metrics, of_policy = run.metrics, learned = out.learned,
-                   held_out = judged](const messages::tensor& model) {
-      auto all = of_policy ? of_policy(model) : std::map<std::string, double>();
-      all.merge(metrics({model, learned.get(), held_out.get()}));
-      return all;
-    };
-  }
+  if (own.metrics) add_own_metrics(out, own.metrics, judged);
   if (run.objective && !(facts.tree && facts.asynchronous)) {
     optimizers::state written;
     run.live.movable = run.strategies(node_id{0})->exchange(written);

@@ -58,7 +58,7 @@ std::optional<strategy::gradient> fitted_to_data(std::optional<strategy::gradien
   const auto rows =
       std::max<std::uint64_t>(data.schema ? data.schema->rows : data.train->size(), 1);
   adamw->weight_decay =
-      std::min(30 * static_cast<float>(data.train->features) / static_cast<float>(rows), 10.0F);
+      std::min(30 * static_cast<float>(data.train->features) / static_cast<float>(rows), 4.0F);
   return how;
 }
 

@@ -187,7 +187,7 @@ void add_work(std::vector<key>& all) {
       [](auto& s) -> decltype(&s.work.batch_follows_rows) { return &s.work.batch_follows_rows; }));
   all.push_back(held_key(
       {"strategy.scale_decay", set_by::anybody, hold::on_resume, scope::training}, flag(),
-      "Instead of `strategy.weight_decay`, use 30 × inputs / rows of all sites, and at most 10.",
+      "Instead of `strategy.weight_decay`, use 30 × inputs / rows of all sites, and at most 4.",
       member, [](auto& s) -> decltype(&s.decay_follows_rows) { return &s.decay_follows_rows; }));
   all.push_back(held_key(
       {"strategy.local_steps", set_by::anybody, hold::on_resume, scope::training},

@@ -25,8 +25,8 @@
 #include "deploy/python/run/python_rule_driver.hpp"
 #include "deploy/python/run/run_thread_driver.hpp"
 #include "deploy/report/memory_report.hpp"
+#include "optimizers/core/data/memory_column.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
-#include "optimizers/datasets/columns/column_table.hpp"
 
 namespace starling::python {
 

@@ -10,6 +10,7 @@
 
 #include "messages/types/result.hpp"
 #include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/data/memory_column.hpp"
 #include "optimizers/data_options.hpp"
 
 namespace starling::optimizers {
@@ -37,16 +38,6 @@ struct column_request {
   /// A cell that does not fit is missing, so that no single row can stop a private program.
   bool lenient = false;
   bool operator==(const column_request&) const = default;
-};
-
-/// A column that is already in memory. It has numbers (NaN is missing) or texts, not both.
-struct memory_column {
-  std::string name;
-  std::vector<double> numbers{};
-  std::vector<std::string> texts{};
-  /// Instead of `numbers`: the caller's own, which are not copied. `owner` keeps them alive.
-  std::span<const double> borrowed{};
-  std::shared_ptr<const void> owner{};
 };
 
 /// Columns in float64, in the order of their requests. A missing cell is NaN.

@@ -20,7 +20,8 @@ def test_columns_give_the_model_of_their_file(tmp_path):
     (tmp_path / "t.csv").write_text("income,ward,cost\n" + "".join(
         f"{a},{b},{c}\n" for a, b, c in zip(*table.values())))
     swarm = starling.Swarm(edition=2)
-    assert swarm.fit(table, "cost").model_hash == swarm.fit(tmp_path / "t.csv", "cost").model_hash
+    assert len({swarm.fit(one, "cost").figures["model_hash"]
+                for one in (table, tmp_path / "t.csv")}) == 1
 
 
 def test_the_saved_model_predicts_in_the_unit_of_the_label(tmp_path):

@@ -1,4 +1,4 @@
-#include "deploy/library/resume/stored_schema.hpp"
+#include "deploy/library/stored_schema.hpp"
 
 #include "actors/core/plan/plug_ins.hpp"
 #include "optimizers/core/data/typed_schema.hpp"
