@@ -114,6 +114,21 @@ std::string why_none_held_out(const optimizers::trained_model& model,
          "belong to another host, whose own report has their record";
 }
 
+/// Empty where figures of all these rows cannot be of trained ones, or the model is not of a table.
+std::string trained_rows_label(const optimizers::trained_model& model,
+                               const optimizers::model_examples& rows, std::uint64_t examples) {
+  const std::string doubt =
+      "if the run has read rows of this table, these figures include trained rows";
+  if (!rows.held_out) return model.schema.inputs.empty() ? "" : doubt;
+  const auto unseen = rows.held_out->rows.size();
+  if (unseen == examples) return {};
+  if (unseen == 0) return "the run read these rows too, and has held none of them out";
+  return rows.held_out->is_by_rule ? doubt + "; --held-out evaluates only the " + grouped(unseen) +
+                                         " that no training of this model can have seen"
+                                   : "the run read these rows too; --held-out evaluates only the " +
+                                         grouped(unseen) + " that its own figures were measured on";
+}
+
 /// To the file that was named, or to stdout; the exit status.
 int deliver(const model_arguments& a, const std::string& text) {
   if (!a.output) {
@@ -207,15 +222,12 @@ int show_judgement(model_arguments& a) {
                   (model.schema.classes.empty() ? "" : " (" + listed(model.schema.classes) + ")"));
   }
   tell_remarks(model, rows);
-  if (!a.held_out && !held_out.empty() && rows.held_out->is_by_rule) {
-    std::cerr << "if the run has read rows of this table, these figures include trained rows; "
-                 "--held-out evaluates only the "
-              << grouped(held_out.size()) << " that no training of this model can have seen\n";
-  } else if (!a.held_out && !held_out.empty() && held_out.size() < said.figures->examples) {
-    std::cerr << "the run read these rows too; --held-out evaluates only the "
-              << grouped(held_out.size()) << " that its own figures were measured on\n";
-  }
-  return deliver(a, a.json ? to_json(said) : to_text(said));
+  const auto label = a.held_out ? "" : trained_rows_label(model, rows, said.figures->examples);
+  if (!label.empty()) std::cerr << label << '\n';
+  if (!a.json) return deliver(a, to_text(said));
+  auto json = to_json(said);
+  if (!label.empty()) json.insert(json.rfind("\n}"), ",\n  \"may_include_trained_rows\": true");
+  return deliver(a, json);
 }
 
 std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {

@@ -319,6 +319,8 @@ std::vector<std::string> apply_edition(swarm_options& options, swarm_use use) {
         !holds_default(*one, options) || !entry.suits(options, use))
       continue;
     auto before = one->write(options).value_or("");
+    const std::string value = entry.compute != nullptr ? entry.compute(options) : entry.value;
+    if (value == before) continue;
     const bool is_in_struct =
         std::ranges::any_of(edition.stated_sections,
                             [&](const auto& section) { return is_in_section(one->path, section); });
@@ -327,7 +329,7 @@ std::vector<std::string> apply_edition(swarm_options& options, swarm_use use) {
       if (!entry.is_for_tables) left_out.push_back(one->path + ": " + entry.value);
       continue;
     }
-    assign_default(*one, entry.compute != nullptr ? entry.compute(options) : entry.value, options);
+    assign_default(*one, value, options);
     edition.applied.push_back({one->path, std::move(before), one->write(options).value_or("")});
   }
   return left_out;

@@ -93,8 +93,9 @@ class Hospitals(Cli):
         self.assertEqual([one.wait(SECONDS_MAX) for one in running], [0, 0, 0])
         for site in SITES:
             self.check_site(site, site)
-        refused = self.call("evaluate", "north", "data/south.csv", "--held-out", status=2)
-        self.assertIn("another host", refused.stderr)
+        # The model carries the rule by which each host has held out its rows.
+        self.assertEqual(self.evaluate("north", "data/south.csv", "--held-out", "--site=south"),
+                         self.evaluate("south", "data/south.csv", "--held-out"))
 
     def test_a_site_or_a_factor_is_named_or_else_the_unit_is_pointed_out(self):
         self.train()

@@ -79,6 +79,7 @@ class Tables(runs.Workplace):
                                    for name, port in zip(tables, hosts.free_ports(len(tables)))]}
         self.write("hosts.yaml", swarm)
         self.call("provision", "hosts.yaml", "-o", "hosts")
+        self.environment["STARLING"] = str(self.starling)
         for name, text in tables.items():
             self.write(f"hosts/{name}/" + swarm["data"]["path"].replace("{host}", name), text)
         return [self.ends(one, status)
@@ -164,7 +165,8 @@ class Tables(runs.Workplace):
     def test_a_resumed_run_has_the_bits_of_a_whole_one(self):
         self.write("t.csv", SITES["south"])
         data = {"path": "t.csv", "label": "diagnosis"}
-        flags = "--set=checkpoint.every=50", "--set=checkpoint.path=state", "--set=strategy.t_max=200"
+        flags = ("--set=checkpoint.every=50", "--set=checkpoint.path=state",
+                 "--set=strategy.t_max=200")
         self.train(data, *flags, report="whole")
         self.train(data, *flags, "--set=rounds.max=100")
         self.train(data, *flags, "--resume=state")
@@ -179,6 +181,12 @@ class Tables(runs.Workplace):
         content = (SAMPLES / "schema1.safetensors").read_bytes()
         header = json.loads(content[8:8 + struct.unpack("<Q", content[:8])[0]])
         self.assertEqual(json.loads(header["__metadata__"]["table_schema"])["version"], 1)
+
+    def test_a_large_table_gets_larger_batches(self):
+        self.write("t.csv", plain(patients(20_000, 58, 1)))
+        self.train({"path": "t.csv"}, "--set=rounds.max=2")
+        result = self.result("run")
+        self.assertEqual(result["samples"], 2 * 10 * (result["table"]["train_rows"] // 64))
 
     def test_a_set_key_keeps_the_other_defaults(self):
         self.write("t.csv", SITES["north"])

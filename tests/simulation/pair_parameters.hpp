@@ -74,8 +74,7 @@ inline const std::vector<parameters> all_parameters{
      "strategy.learning_rate=0.2; strategy.momentum=0.5; strategy.weight_decay=0.1; "
      "strategy.batch=3; strategy.local_steps=3; strategy.warmup_rounds=2"},
     {"model.kind=softmax", "data.side=5"},
-    {"strategy.kind=adamw; strategy.batch=1; swarm.nodes=2; data.samples=400",
-     "strategy.scale_batch=true; strategy.scale_decay=true"},
+    {"strategy.kind=adamw", "strategy.scale_decay=true"},
     {"data.kind=csv; data.path=tests/conformance/tables/visits.csv; data.reader=3",
      "data.group=came"},
     {"model.kind=network; model.stack=[dense 4, relu, dense auto]", "model.precision=bf16"},
@@ -195,7 +194,7 @@ inline const std::vector<other_keys> keys_not_tried{
      "data.tokenizer data.vocabulary data.colour data.inputs data.labels "
      "data.arrays data.label data.regression data.scale data.columns data.given data.separator "
      "data.decimal data.header data.encoding data.sheet data.variables data.mapping "
-     "data.derive data.shape data.where data.reader data.detect_regression"},
+     "data.derive data.shape data.where data.detect_regression"},
     {"tests/actors/privacy and tests/integration/privacy_test.py try them with files",
      "privacy.ledger privacy.classes privacy.columns privacy.public_test_set"},
     {"they decide how a run's files are kept; tests/integration/compliance_test.py tries them",
@@ -209,6 +208,7 @@ inline const std::vector<other_keys> keys_not_tried{
      "script.file script.python script.ranks script.data script.config script.answer_within "
      "script.adapters_only script.train data.name"},
     {"the cut must not change the result; split_run_test.cpp checks that", "split.blocks"},
+    {"it needs many examples; tests/integration/tables_test.py tries it", "strategy.scale_batch"},
     {"it needs large running statistics; bucket_words_test.cpp tries it",
      "secure_aggregation.wide_statistics"},
     {"they describe radios", "radio.region radio.megahertz radio.key radio.images"},

@@ -67,14 +67,14 @@ value<std::vector<host_options>> hosts() {
                      "The memory that the host may use. Without it, the host uses what is "
                      "available to its process.");
   memory.required = false;
-  return list(
-      record<host_options>(
-          {part("name", text(64, false), &host_options::name, "The name of the host."), address,
-           part("nodes", whole<std::size_t>(0, 10'000'000), &host_options::nodes,
-                "The number of nodes that the host runs."),
-           peer, membership, role, gateway, data, columns, memory},
-          [](const host_options&) { return std::string(); }),
-      0, 1000);
+  auto nodes = part("nodes", whole<std::size_t>(0, 10'000'000), &host_options::nodes,
+                    "The number of nodes that the host runs; without it, one.");
+  nodes.required = false;
+  return list(record<host_options>(
+                  {part("name", text(64, false), &host_options::name, "The name of the host."),
+                   address, nodes, peer, membership, role, gateway, data, columns, memory},
+                  [](const host_options&) { return std::string(); }),
+              0, 1000);
 }
 
 void add_host_timeouts(std::vector<key>& all) {

@@ -71,7 +71,8 @@ class Table:
                                     preprocessing.StandardScaler()), self.numbers),
             remainder=preprocessing.OneHotEncoder(handle_unknown="ignore", min_frequency=3,
                                                   max_categories=200, sparse_output=False))
-        given, kept = encoder.fit_transform(inputs(self.given)), encoder.transform(inputs(self.kept))
+        given = encoder.fit_transform(inputs(self.given))
+        kept = encoder.transform(inputs(self.kept))
         models = ((linear_model.Ridge(), ensemble.HistGradientBoostingRegressor(random_state=0))
                   if self.regression else (linear_model.LogisticRegression(max_iter=300),
                                            ensemble.HistGradientBoostingClassifier(random_state=0)))

@@ -132,11 +132,11 @@ class Typed(Samples):
         old = "--model=0.3.0/smokes.json"
         self.assertIn("--set data.reader=1", self.call(*validate, old, status=2).stderr)
         self.assertAlmostEqual(auc(*validate, old, "--set=data.reader=1"), expected)
-        for reader in 1, 3:
+        for reader in 1, 9:
             (self.folder / f"{reader}.json").write_text(
                 json.dumps({**self.stored("0.3.0/smokes.json"), "table_reader": reader}))
         self.assertAlmostEqual(auc(*validate, "--model=1.json"), expected)
-        self.assertIn("a later release", self.call(*validate, "--model=3.json", status=2).stderr)
+        self.assertIn("a later release", self.call(*validate, "--model=9.json", status=2).stderr)
 
     def two_hosts(self, swarm: str) -> hosts.Fleet:
         """Host a has reader 1, and b has chosen none."""

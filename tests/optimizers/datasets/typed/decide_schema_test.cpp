@@ -114,7 +114,7 @@ TEST_CASE("typed schema: a profile names no rare value, and no identifier") {
   CHECK(told.columns[0].levels.empty());
   CHECK(told.columns[1].levels == texts{"general"});
   CHECK(told.columns[2].centre.value() == 0);
-  CHECK(told.columns[3].levels == texts{"ill", "well"});
+  CHECK(told.columns[3].levels == texts{"well", "ill"});
 }
 
 TEST_CASE(
@@ -166,7 +166,7 @@ TEST_CASE("typed schema: what cannot be learned is rejected with its place") {
   };
   const auto numbers =
       rows_of("a,y", 40, [](int i) { return noise(i) + (i % 2 == 0 ? ",n" : ",p"); });
-  CHECK(has(error({numbers + "1O.5,n\n"}), "line 42"));
+  CHECK(has(error({numbers + "1O.5,n\n"}, {.path = "t.csv"}), "t.csv, line 42"));
   CHECK(has(error({numbers, rows_of("a,z", 9, [](int i) { return noise(i) + ",n"; })}),
             "different labels"));
   CHECK(
