@@ -81,6 +81,16 @@ void reject_leaks(std::vector<incompatibility>& rows) {
        private_run,
        "a private table is read by its declared schema alone",
        "list the columns with their scales in privacy.columns"});
+  rows.push_back(
+      {{"data.validation_fraction, data.group or data.detect_regression",
+        [](facts f) {
+          const auto* table = std::get_if<dataset::csv>(&f.options.data);
+          return table != nullptr && (table->validation_fraction > 0 || !table->group.empty() ||
+                                      table->detect_regression);
+        }},
+       private_run,
+       "the split, the task or the last round would follow from the rows, outside the budget",
+       "remove it"});
   rows.push_back({{"data.partition.kind: labels_per_node or resampled",
                    [](facts f) {
                      const auto& scheme = f.options.partition;

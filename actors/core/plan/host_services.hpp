@@ -39,6 +39,7 @@ class result_agreement {
     double loss = 0;
     double accuracy = 0;
     std::uint64_t examples = 0;  ///< 0: there are no figures.
+    bool is_stale = false;  ///< Of pooled ones: some host counts with those of an earlier round.
   };
 
   virtual ~result_agreement() = default;

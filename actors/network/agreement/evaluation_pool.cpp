@@ -25,11 +25,13 @@ evaluation_pool::figures evaluation_pool::pooled(std::uint64_t round,
                                                  std::size_t liars) const {
   std::vector<aggregation::weighted_claim> losses;
   std::vector<aggregation::weighted_claim> accuracies;
+  bool is_stale = false;
   for (std::size_t host = 0; host < by_host_.size(); ++host) {
     const auto& rounds = by_host_[host].by_round;
     const auto after = rounds.upper_bound(round);
     if (!counted[host] || after == rounds.begin()) continue;
-    const auto& last = std::prev(after)->second;
+    const auto& [measured_in, last] = *std::prev(after);
+    is_stale = is_stale || measured_in != round;
     const auto weight = static_cast<double>(last.examples);
     losses.push_back({last.loss, weight});
     if (!std::isnan(last.accuracy)) accuracies.push_back({last.accuracy, weight});
@@ -37,7 +39,8 @@ evaluation_pool::figures evaluation_pool::pooled(std::uint64_t round,
   // So few claims could all be false, or be outweighed by false ones.
   if (losses.size() <= 2 * liars) losses.clear();
   if (accuracies.size() <= 2 * liars) accuracies.clear();
-  return {aggregation::bounded_mean(losses, liars), aggregation::bounded_mean(accuracies, liars)};
+  return {aggregation::bounded_mean(losses, liars), aggregation::bounded_mean(accuracies, liars), 0,
+          is_stale};
 }
 
 }  // namespace starling::actors

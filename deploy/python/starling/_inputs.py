@@ -121,7 +121,24 @@ def _columns_of_records(rows: Sequence[Any]) -> list[tuple[Any, Any]] | None:
     return [(label, [record.get(label) for record in records]) for label in labels]
 
 
+def category_texts(values: Any) -> list[str] | None:
+    """Returns the cells of a categorical column of pandas, and None for any other column."""
+    if str(getattr(values, "dtype", "")) != "category":
+        return None
+    categorical = getattr(values, "cat", values)
+    texts = categorical.categories.astype(str).tolist()
+    return ["" if code < 0 else texts[code] for code in categorical.codes]
+
+
+def in_days(values: Any) -> Any:
+    """Returns a column of durations as numbers, and any other column as it is."""
+    is_duration = getattr(getattr(values, "dtype", None), "kind", "") == "m"
+    return np.asarray(values) / np.timedelta64(1, "D") if is_duration else values
+
+
 def _cells_of(label: Any, values: Any) -> list[str]:
+    if (categories := category_texts(values)) is not None:
+        return categories
     if hasattr(values, "isna") and np.ndim(values) == 1:  # pandas
         if values.dtype == object:
             return [_cell(one) for one in values]

@@ -218,6 +218,9 @@ class Model:
             has_wanted = wanted and wanted <= set(map(str, labels))
             if labels == list(range(len(labels))) and hasattr(examples, "shape") and not has_wanted:
                 return None  # a DataFrame around an array
+        numeric = set(self.input_names)
+        columns = [(label, _inputs.in_days(values) if str(label) in numeric else values)
+                   for label, values in columns]
         return columns + (_inputs.index_columns(examples) if self.input_names else [])
 
     def _predict_table(self, columns: _inputs.Columns, site: str) -> _Prediction:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Callable, Mapping, Sequence, Union
 from starling import _native
 from starling import callbacks as _callbacks
 from starling._gymnasium import adapters_for
+from starling._inputs import category_texts, labelled_columns
 from starling._members import settings
 from starling._members.keywords import reject_unknown, whole_number
 from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_bounds, read_options
@@ -189,6 +190,7 @@ class Swarm:
 
         Args:
             table: A DataFrame, a dict of columns, or the path of a table or a folder of tables.
+                A categorical column has categories, even if they are numbers.
             label: The column to predict. Default: as for `data.label`.
             rounds: Overrides `rounds.max`.
             **options: The keywords of `train`, except those for clients. `report` saves the
@@ -206,7 +208,14 @@ class Swarm:
         checked = read_options(options, False)
         data = {"kind": "csv", "path": table, **({"label": str(label)} if label != "" else {})}
         if not is_path(table):
-            data["path"], checked.native["table"], _ = native_table("table", table, None)
+            columns = native_table("table", table, None)[1]
+            texts = {str(name): cells for name, values in labelled_columns(table) or []
+                     if (cells := category_texts(values)) is not None}
+            checked.native["table"] = [(name, texts.get(name, cells)) for name, cells in columns]
+            data["path"] = "table"
+            if texts:
+                stated = (self._sections.get("data") or {}).get("columns") or []
+                data["columns"] = [*({name: "text"} for name in texts), *stated]
         text = self._text(rounds, {"data": data})
         return Run(text, self._file or "", checked, self._rule).execute(None)
 

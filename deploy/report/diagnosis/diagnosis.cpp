@@ -215,6 +215,12 @@ guessing guessing_of_quantity(const optimizers::data_split& data, const swarm_op
 diagnosis diagnose_quantity(const run_result& result, const swarm_options& options,
                             const guessing& blind, const std::string& rate) {
   constexpr std::uint64_t examples_min = 5;
+  if (result.succeeded() && result.held_out && !blind.is_one_site && blind.examples > 0 &&
+      blind.examples < examples_min) {
+    return {"the test set is too small to compare the model with the mean, with " +
+                grouped(blind.examples) + " examples",
+            {"add rows, or raise " + with_value("data.test_fraction", options)}};
+  }
   if (!result.succeeded() || !result.held_out || blind.examples < examples_min ||
       !(blind.loss_of_mean > 0) || !(result.loss >= blind.loss_of_mean))
     return {};

@@ -46,6 +46,7 @@ schema_json column_json(const schema_column& column) {
   if (column.pools_others) out["pools_others"] = true;
   if (column.marks_missing) out["marks_missing"] = true;
   if (column.may_be_absent) out["may_be_absent"] = true;
+  if (column.order != date_order::unknown) out["day_first"] = column.order == date_order::day_first;
   return out;
 }
 
@@ -64,6 +65,8 @@ schema_column column_in(const nlohmann::json& entry) {
   out.pools_others = entry.value("pools_others", false);
   out.marks_missing = entry.value("marks_missing", false);
   out.may_be_absent = entry.value("may_be_absent", false);
+  if (entry.contains("day_first"))
+    out.order = entry.at("day_first").get<bool>() ? date_order::day_first : date_order::month_first;
   constexpr double most = std::numeric_limits<float>::max();
   require_of_schema(std::abs(out.offset) <= most && std::abs(out.fill) <= most &&
                         out.factor <= most && static_cast<float>(out.factor) > 0,

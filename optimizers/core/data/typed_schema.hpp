@@ -34,6 +34,9 @@ enum class column_use : unsigned char {
   few_sites,
 };
 
+/// Of a date such as 03/04/2024.
+enum class date_order : unsigned char { unknown, day_first, month_first };
+
 struct schema_column {
   std::string name;
   column_type type = column_type::number;
@@ -42,11 +45,12 @@ struct schema_column {
   /// A number, or a date in days since 1970, becomes (x - offset) * factor.
   double offset = 0;
   double factor = 1;
-  double fill = 0;                    ///< Stands for a missing number.
-  std::vector<std::string> levels{};  ///< One input for each; of the label, the classes.
-  bool pools_others = false;          ///< One more input is 1 for any other category.
-  bool marks_missing = false;         ///< A last input is 1 where the cell is missing.
-  bool may_be_absent = false;         ///< Half of the sites lack the column, so any table may.
+  double fill = 0;                         ///< Stands for a missing number.
+  std::vector<std::string> levels{};       ///< One input for each; of the label, the classes.
+  bool pools_others = false;               ///< One more input is 1 for any other category.
+  bool marks_missing = false;              ///< A last input is 1 where the cell is missing.
+  bool may_be_absent = false;              ///< Some site lacks the column, so any table may.
+  date_order order = date_order::unknown;  ///< As all sites have it whose dates show one.
 
   /// How many inputs of the model it makes.
   [[nodiscard]] std::size_t width() const;

@@ -1,8 +1,10 @@
 #include "optimizers/datasets/typed/cells.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <functional>
+#include <regex>
 #include <unordered_map>
 
 #include "optimizers/datasets/columns/cell_parser.hpp"
@@ -18,11 +20,35 @@ struct text_hash {
   }
 };
 
+/// 02-Jun-2022, 2 June 2022, 02JUN2022 or June 2, 2022.
+std::optional<double> read_named_date(const std::string& text) {
+  static const std::regex day_first(R"((\d{1,2})[-. ]*([a-z]{3,9})[-. ]*(\d{4})([ :t].*)?)");
+  static const std::regex month_first(R"(([a-z]{3,9})\.? (\d{1,2}),? (\d{4})([ ,].*)?)");
+  constexpr std::array<std::string_view, 12> months{
+      "january", "february", "march",     "april",   "may",      "june",
+      "july",    "august",   "september", "october", "november", "december"};
+  constexpr std::size_t bytes_min = 8, bytes_max = 40;
+  if (text.size() < bytes_min || text.size() > bytes_max) return std::nullopt;
+  const auto small = in_small_letters(text);
+  std::smatch parts;
+  const bool is_day_first = std::regex_match(small, parts, day_first);
+  if (!is_day_first && !std::regex_match(small, parts, month_first)) return std::nullopt;
+  const auto month = std::ranges::find_if(
+      months, [name = parts.str(is_day_first ? 2 : 1)](auto one) { return one.starts_with(name); });
+  return read_date(parts.str(3) + '-' + std::to_string(month - months.begin() + 1) + '-' +
+                       parts.str(is_day_first ? 1 : 2),
+                   column_request::form::date);
+}
+
+/// It stops at the first word that is no date.
 std::vector<std::optional<double>> dates_of_words(const coded_cells& coded,
                                                   column_request::form order) {
   std::vector<std::optional<double>> days(coded.words.size());
-  for (std::size_t i = 0; i < days.size(); ++i)
+  for (std::size_t i = 0; i < days.size(); ++i) {
     days[i] = coded.are_missing[i] ? missing_cell : read_date(coded.words[i], order);
+    if (!days[i]) days[i] = read_named_date(coded.words[i]);
+    if (!days[i]) break;
+  }
   return days;
 }
 
@@ -147,8 +173,20 @@ const numeric_cells& column_cells::numbers() {
   return out;
 }
 
-const numeric_cells& column_cells::dates() {
-  if (dates_) return *dates_;
+bool column_cells::resembles_dates() {
+  static const std::regex form(R"(\d{1,2}[-/.](\d{1,2}|[A-Za-z]{3})[-/.]\d{2}(\d{2})?( .*)?)");
+  constexpr std::size_t bytes_max = 40, words_max = 100;
+  const auto& cells = coded();
+  for (std::size_t i = 0; i < std::min(cells.words.size(), words_max); ++i) {
+    const auto& word = cells.words[i];
+    if (!cells.are_missing[i] && (word.size() > bytes_max || !std::regex_match(word, form)))
+      return false;
+  }
+  return !cells.words.empty();
+}
+
+const numeric_cells& column_cells::dates(date_order assumed) {
+  if (dates_ && (dates_->misfits == 0 || assumed == date_order::unknown)) return *dates_;
   if (column_->what == typed_column::kind::date) {
     for (const auto row : rows_) date_storage_.push_back(std::floor(column_->numbers()[row]));
     return dates_.emplace(numeric_cells{date_storage_});
@@ -158,19 +196,25 @@ const numeric_cells& column_cells::dates() {
     return std::ranges::all_of(days, [](const auto& day) { return day.has_value(); });
   };
   auto days = dates_of_words(coded(), form::date);
+  auto shown = date_order::unknown;
   if (!fit(days)) {
     auto day_first = dates_of_words(*coded_, form::day_first);
     auto month_first = dates_of_words(*coded_, form::month_first);
     // 03.04.2024 is in April everywhere, but 03/04/2024 is not.
     const bool has_points = std::ranges::any_of(
         coded_->words, [](const auto& word) { return std::ranges::count(word, '.') == 2; });
-    if (fit(day_first) && (has_points || !fit(month_first))) {
-      days = std::move(day_first);
-    } else if (fit(month_first) && !fit(day_first)) {
-      days = std::move(month_first);
-    }
+    if (fit(day_first) != fit(month_first))
+      shown = fit(day_first) ? date_order::day_first : date_order::month_first;
+    const auto order = shown != date_order::unknown ? shown
+                       : has_points                 ? date_order::day_first
+                                                    : assumed;
+    if (order != date_order::unknown)
+      days = std::move(order == date_order::day_first ? day_first : month_first);
+    if (has_points) shown = date_order::unknown;
   }
-  return dates_.emplace(spread(days, date_storage_));
+  dates_ = spread(days, date_storage_);
+  dates_->order = shown;
+  return *dates_;
 }
 
 }  // namespace starling::optimizers

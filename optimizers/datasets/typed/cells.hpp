@@ -10,6 +10,7 @@
 
 #include <vector>
 
+#include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/datasets/sources/typed_source.hpp"
 
 namespace starling::optimizers {
@@ -28,9 +29,10 @@ struct coded_cells {
 struct numeric_cells {
   std::span<const double> values;  ///< Shape: rows. NaN where a cell is missing or does not fit.
   std::size_t misfits = 0;
-  std::size_t first_misfit = 0;  ///< Its row.
-  std::string unit{};            ///< Written beside all its numbers.
-  bool has_truth_words = false;  ///< true and no count as 1 and 0.
+  std::size_t first_misfit = 0;            ///< Its row.
+  std::string unit{};                      ///< Written beside all its numbers.
+  bool has_truth_words = false;            ///< true and no count as 1 and 0.
+  date_order order = date_order::unknown;  ///< That the dates show, where they could have either.
 };
 
 /// Some rows of a column. Each form is computed when it is first needed, and then kept.
@@ -41,7 +43,10 @@ class column_cells {
 
   const coded_cells& coded();
   const numeric_cells& numbers();
-  const numeric_cells& dates();
+  /// `assumed`: the order, if the dates could have either and show none.
+  const numeric_cells& dates(date_order assumed = date_order::unknown);
+  /// Whether all values look like 03/04/2024 or 25.06.22.
+  bool resembles_dates();
 
   [[nodiscard]] const typed_column& source() const { return *column_; }
   [[nodiscard]] std::string text_at(std::size_t row) const;

@@ -21,11 +21,8 @@ void winsorise(std::vector<double>& values, std::size_t liars) {
 }
 
 void column_claims::add(const site_profile& site, const column_profile& column) {
-  if (column.is(column_profile::is_excluded)) {
-    is_excluded_ = true;
-  } else if (claims_.empty() || claims_.back().site != &site) {
+  if (!column.is(column_profile::is_excluded) && (claims_.empty() || claims_.back().site != &site))
     claims_.push_back({&site, &column});
-  }
 }
 
 std::size_t column_claims::count(column_profile::trait one) const {

@@ -30,7 +30,6 @@ class column_claims {
   [[nodiscard]] const std::string& name() const { return name_; }
   /// Of the sites that use the column.
   [[nodiscard]] std::span<const claim> all() const { return claims_; }
-  [[nodiscard]] bool is_excluded_somewhere() const { return is_excluded_; }
 
   [[nodiscard]] std::size_t count(column_profile::trait one) const;
   /// Whether all honest sites that have values say so, except those with too few rows to tell.
@@ -49,7 +48,6 @@ class column_claims {
   std::string name_;
   std::size_t liars_;
   std::vector<claim> claims_;
-  bool is_excluded_ = false;
 };
 
 /// The columns of all sites, in the order in which they first occur. The pointers are into `sites`.

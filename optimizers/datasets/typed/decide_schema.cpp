@@ -147,7 +147,10 @@ class schema_decision {
     if (column.count(trait::has_values) == 0) return {out.name, out.type, column_use::empty};
     if (!is_chosen && column.count(trait::is_group) > 0 && is_named_like_group(out.name))
       return {out.name, out.type, column_use::group};
-    out.may_be_absent = 2 * sites == sites_.size() || column.is_excluded_somewhere();
+    out.may_be_absent = sites < sites_.size();
+    const bool day_first = column.count(trait::is_day_first) > liars_;
+    if (day_first != (column.count(trait::is_month_first) > liars_))
+      out.order = day_first ? date_order::day_first : date_order::month_first;
     out.marks_missing = out.may_be_absent || column.count(trait::has_missing) > 0;
     if (!is_chosen) out.use = use_by_content(column);
     bool is_told = column.count(trait::has_moments) > 0 || options_.scale == scaling::given;

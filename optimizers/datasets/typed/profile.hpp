@@ -38,6 +38,9 @@ struct column_profile {
     copies_label = 1U << 13U,
     hardly_repeats = 1U << 14U,
     has_missing_words = 1U << 15U,  ///< NA or the like stands among its categories.
+    is_day_first = 1U << 16U,       ///< Its dates have slashes, and show this order.
+    is_month_first = 1U << 17U,
+    resembles_dates = 1U << 18U,  ///< But they show no order, or have two digits for the year.
   };
 
   std::string column{};

@@ -104,7 +104,7 @@ class table_profiler {
         options_(table.options()),
         rows_min_(std::max(told_rows_min, options_.smallest_cell)),
         is_whole_(is_whole) {
-    auto choice = choose_columns(table.names(), options_);
+    auto choice = table.choice(!is_whole);
     if (!choice) throw text_fault(choice.error());
     choice_ = *std::move(choice);
     for (const auto& name : table.source().categories)
@@ -192,9 +192,12 @@ class table_profiler {
     }
     if (!is_label && (is_date || !needs_number) && cells.dates().misfits == 0) {
       out.type = column_type::date;
+      out.set(trait::is_day_first, cells.dates().order == date_order::day_first);
+      out.set(trait::is_month_first, cells.dates().order == date_order::month_first);
       return with_numbers(column, cells.dates(), std::move(out));
     }
     if (!is_date) reject_stray_words(column, needs_number);
+    out.set(trait::resembles_dates, !is_label && cells.resembles_dates());
     return with_levels(column, std::move(out));
   }
 

@@ -38,6 +38,15 @@ std::vector<std::string> isolated_sites(const column_claims& column) {
     for (const auto& level : own) ++sites_with[level];
   }
   std::vector<std::string> lines;
+  std::map<std::string, std::string> by_number;
+  for (const auto& [level, sites] : sites_with) {
+    const auto [first, is_new] = by_number.try_emplace(comparable_word(level), level);
+    if (!is_new && lines.empty() && by_site.size() > 1 && read_float64(level, '.')) {
+      lines.push_back(quoted_cell(first->second) + " and " + quoted_cell(level) + " in " +
+                      quoted_cell(column.name()) +
+                      " are different values: has a site lost the zeros?");
+    }
+  }
   for (std::size_t s = 0; s < by_site.size(); ++s) {
     const auto& own = by_site[s];
     const auto& [site, said] = column.all()[s];
@@ -135,6 +144,12 @@ void note_differences(std::span<const column_claims> claims, const typed_schema&
             (column.may_be_absent ? " counts as missing at the sites that lack it"
                                   : " is left out, since most sites lack it") +
             "; a mapping gives a column its common name"});
+    }
+    if (column.type == column_type::category &&
+        claims[i].all_say(column_profile::resembles_dates)) {
+      note(run_cause::not_a_date, {quoted_cell(column.name) +
+                                   " looks like dates, but their order or their century is "
+                                   "unclear, so they are categories; write them as 2024-05-17"});
     }
     if (column.use != column_use::input && column.use != column_use::label) continue;
     if (column.type == column_type::category)

@@ -120,7 +120,13 @@ void table_encoder::bind_numbers(column_cells& cells, bound_column& out) {
   const auto& column = *out.column;
   const auto name = quoted_cell(column.name);
   const bool is_date = column.type == column_type::date;
-  const auto& read = is_date ? cells.dates() : cells.numbers();
+  const bool is_ambiguous = is_date && cells.dates().misfits > 0;
+  const auto& read = is_date ? cells.dates(column.order) : cells.numbers();
+  if (is_ambiguous && read.misfits == 0) {
+    remarks_.push_back(name + " is read with the " +
+                       (column.order == date_order::day_first ? "day" : "month") +
+                       " first, as the dates of training show");
+  }
   const auto reject = [&](std::size_t row) {
     throw text_fault(
         {table_->line(row),

@@ -20,8 +20,7 @@ class example_maker {
 
   std::optional<data_error> add(typed_site& site) {
     auto& table = site.table;
-    const auto choice = choose_columns(
-        table.names(), {.label = table.options().label, .columns = table.options().columns});
+    const auto choice = table.choice(!site.told.site.empty());
     if (!choice) return table.error(choice.error());
     const auto encoder = table_encoder::of(table, schema_, schema_.label().name, *choice);
     if (!encoder) return encoder.error();

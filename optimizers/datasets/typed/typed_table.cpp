@@ -1,6 +1,7 @@
 #include "optimizers/datasets/typed/typed_table.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
 
 #include "optimizers/core/data/input_file.hpp"
@@ -53,8 +54,11 @@ typed_table::typed_table(starling::dataset::csv options, prepared_columns source
       rows_.push_back(row);
   }
   cells_.reserve(names_.size());
+  std::unordered_map<std::string, std::size_t> earlier;
   for (std::size_t i = 0; i < names_.size(); ++i) {
     if (names_[i].empty()) names_[i] = std::to_string(i + 1);
+    if (const auto copies = earlier[names_[i]]++; copies > 0)
+      names_[i] += '.' + std::to_string(copies);
     cells_.emplace_back(source_.all.columns[i], rows_);
   }
 }
@@ -72,6 +76,16 @@ std::optional<data_error> typed_table::size_error(std::uint64_t examples,
   return error(
       {0, "at most " + std::to_string(elements_max) + " numbers, those for categories among them",
        std::to_string(numbers)});
+}
+
+messages::result<column_choice, table_fault> typed_table::choice(bool is_site) const {
+  starling::dataset::csv said{.label = options_.label, .columns = options_.columns};
+  const column_index index(names_);
+  std::erase_if(said.columns, [&](const auto& one) {
+    return is_site && one.what == starling::dataset::column::use::drop && one.name != "*" &&
+           !index.find(one.name);
+  });
+  return choose_columns(names_, said);
 }
 
 data_error typed_table::error(const table_fault& fault) const {

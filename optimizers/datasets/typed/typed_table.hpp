@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "optimizers/datasets/columns/prepared_table.hpp"
+#include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/typed/cells.hpp"
 
 namespace starling::optimizers {
@@ -25,7 +26,7 @@ class typed_table {
 
   [[nodiscard]] const starling::dataset::csv& options() const { return options_; }
   [[nodiscard]] const prepared_columns& source() const { return source_; }
-  /// A column without a header has its number, from 1.
+  /// A column without a header has its number, from 1, and a second x is x.1.
   [[nodiscard]] const std::vector<std::string>& names() const { return names_; }
   [[nodiscard]] const std::string& format() const { return format_; }
   /// The positions in the source of the rows that have data and are in the cohort.
@@ -33,6 +34,9 @@ class typed_table {
   /// Of those rows.
   column_cells& cells(std::size_t column) { return cells_.at(column); }
   [[nodiscard]] std::uint64_t line(std::size_t row) const;
+
+  /// What the options say of the columns. `is_site`: they may leave out one that only others have.
+  [[nodiscard]] messages::result<column_choice, table_fault> choice(bool is_site) const;
 
   [[nodiscard]] data_error error(const table_fault& fault) const;
   /// None where so many examples fit into the limits and the memory.

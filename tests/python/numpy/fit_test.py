@@ -45,3 +45,17 @@ def test_wrong_tables_are_named():
         swarm.fit({"x": [1, 2], "y": [1]}, "y")
     with pytest.raises(TypeError, match="a DataFrame or a dict of columns"):
         swarm.fit(np.zeros((5, 2)))
+
+
+def test_the_types_of_a_data_frame_count(tmp_path):
+    pandas = pytest.importorskip("pandas")
+    draw = np.random.default_rng(1)
+    weight = draw.uniform(10, 40, 900)
+    weight[:5] = np.nan
+    frame = pandas.DataFrame({"band": pandas.cut(weight, [10, 20, 25, 30, 40]),
+                              "stay": pandas.to_timedelta(draw.integers(1, 72, 900), "h")})
+    code = 100 + 3 * frame.band.cat.codes + frame.stay.dt.days
+    frame["code"] = pandas.Categorical(code.astype(str))
+    starling.Swarm(edition=2).fit(frame, "code", report=tmp_path / "run")
+    predicted = starling.load(tmp_path / "run").predict(frame[20:])
+    assert np.mean(np.array(predicted) == np.array(frame.code[20:])) > 0.95

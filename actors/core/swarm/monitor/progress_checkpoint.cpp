@@ -94,6 +94,7 @@ void progress::follow_term() {
   result_.rounds = from.round;
   std::erase_if(result_.per_round, [&](const auto& one) { return one.round > from.round; });
   best_ = from.best;
+  before_absence_.reset();
   in_vain_ = from.without_improvement;
   if (!from.stopped_by) return;
   stopped_by_ = static_cast<stop_reason>(*from.stopped_by);
@@ -131,6 +132,7 @@ void progress::resume_snapshot(const checkpoint& from, archive& a, messages::tim
   if (first_open_ == 0 || members_live_ > down_.size()) a.reject();
   if (plan_->options.rounds.patience > 0) return;
   best_ = {};
+  before_absence_.reset();
   in_vain_ = 0;
 }
 

@@ -166,6 +166,11 @@ void progress::decide_on_pooled(round_report& report) {
   if (!monitors_own_metric(rounds)) pooled.accuracy = present.accuracy;
   if (report.round > 0) check_goal(pooled);
   const auto with_absent = agreement_->pooled(report.round, true);
+  // Without a host, a model may get better for the others and worse for that one. So such rounds
+  // compete only until the host is back.
+  if (with_absent.is_stale && !before_absence_) before_absence_.emplace(best_, in_vain_);
+  if (!with_absent.is_stale && before_absence_)
+    std::tie(best_, in_vain_) = *std::exchange(before_absence_, std::nullopt);
   pooled.loss = with_absent.loss;
   if (rounds.monitor != "loss") pooled.metrics[second] = with_absent.accuracy;
   if (!std::isnan(monitored_figure(rounds, pooled))) check_patience(pooled);

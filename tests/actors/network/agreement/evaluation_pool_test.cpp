@@ -15,6 +15,9 @@ TEST_CASE("evaluation pool: hosts count by examples, and a silent one with its l
   CHECK(pool.pooled(2, {true, true}, 0).loss == 2);
   CHECK(pool.pooled(2, {true, false}, 0).loss == 0);
   CHECK_FALSE(pool.has_passed(1, 2));
+  CHECK_FALSE(pool.pooled(1, {true, true}, 0).is_stale);
+  CHECK(pool.pooled(2, {true, true}, 0).is_stale);
+  CHECK_FALSE(pool.pooled(2, {true, false}, 0).is_stale);
 }
 
 TEST_CASE("evaluation pool: a liar decides nothing, even if it answers first") {

@@ -182,3 +182,45 @@ TEST_CASE("typed schema: what cannot be learned is rejected with its place") {
   };
   CHECK(has(error({weighing(" kg"), weighing(" lb"), weighing(" kg")}), "'w' in 'kg'"));
 }
+
+TEST_CASE("typed schema: a column that one site lacks is missing there, and can be left out") {
+  const auto without =
+      rows_of("a,y", 30, [](int i) { return noise(i, 1) + (i % 2 == 0 ? ",n" : ",p"); });
+  const texts sites{site_with({"2", "5"}), site_with({"3", "4"}), without};
+  const auto data = reading(sites);
+  CHECK((column_of(data, "c").use == column_use::input && column_of(data, "c").marks_missing));
+  CHECK(remarks_on(data, "site 2: 'c' is absent"));
+  CHECK(
+      reading(sites, {.columns = {{"c", starling::dataset::column::use::drop}}}).train->features ==
+      1);
+}
+
+TEST_CASE("typed schema: two columns of one name are two inputs") {
+  const auto text = rows_of(
+      "x,x,y", 30, [](int i) { return noise(i) + ',' + noise(i, 1) + (i % 2 == 0 ? ",n" : ",p"); });
+  CHECK(reading({text}).train->feature_names == texts{"x", "x.1"});
+  CHECK(reading({text}, {.columns = {{"1", starling::dataset::column::use::drop}}})
+            .train->feature_names == texts{"x.1"});
+}
+
+TEST_CASE("typed schema: dates have any clear form, and an unclear one is named") {
+  const auto centre = [](const texts& dates) {
+    return column_of(reading({site_with(dates)}), "c").offset;
+  };
+  const double wanted = centre({"2022-06-02", "2022-06-26"});
+  for (const texts& dates : {texts{"02-Jun-2022", "26JUN2022"},
+                             {"\"June 2, 2022\"", "26 June 2022"},
+                             {"06/02/2022", "6/26/2022"},
+                             {"02/06/2022", "26/06/2022"}})
+    CHECK(centre(dates) == wanted);
+  for (const texts& dates : {texts{"01/03/2022", "01/04/2022"}, {"06/25/22", "06/26/22"}})
+    CHECK(remarks_on(reading({site_with(dates)}), "'c' looks like dates"));
+  const auto american = reading({site_with({"06/02/2022", "06/26/2022"})});
+  auto schema = inputs_of_schema(*american.schema);
+  schema.typed = std::make_shared<const typed_schema>(
+      typed_schema_from_json(to_json(*american.schema)).value());
+  CHECK(fit_table("a,c\n0,06/02/2022\n", schema, {}).value().examples.inputs[1] ==
+        doctest::Approx(-1));
+  CHECK(remarks_on(reading({site_with({"01234", "20095"}), site_with({"1234", "20095"})}),
+                   "lost the zeros"));
+}
