@@ -114,7 +114,10 @@ std::string header(const report_input& input) {
     out += "<p>The swarm's model: " + escaped(swarm_model_text(*agreed)) + ".</p>";
   if (input.result.agreed)
     out += "<p>Record: " + escaped(sites_text(*input.result.agreed)) + ".</p>";
-  if (!r.detail.empty()) out += "<p class=\"detail\">" + escaped(printable(r.detail)) + "</p>";
+  // A divergence is described by its diagnosis, which adds the remedy.
+  const bool is_described = r.stopped_by == stop_reason::diverged && !input.diagnosis.empty();
+  if (!r.detail.empty() && !is_described)
+    out += "<p class=\"detail\">" + escaped(printable(r.detail)) + "</p>";
   return out + facts(input) + "</header>";
 }
 

@@ -181,7 +181,8 @@ std::string own_figures(const run_result& r) {
   std::size_t shown = 0;
   for (const auto& [name, last] : r.metrics) {
     if (r.reinforcement && name == "return") continue;
-    if (++shown > shown_max) {
+    const auto has_it = [&key = name](const auto& round) { return round.metrics.contains(key); };
+    if (std::ranges::none_of(r.per_round, has_it) || ++shown > shown_max) {
       rest += "<li>" + escaped(name) + ": " + escaped(describe(measure::real, last)) + "</li>";
       continue;
     }
@@ -197,8 +198,8 @@ std::string own_figures(const run_result& r) {
     out += figure_block(name, "Of all nodes combined." + shared("point", parts), "", draw(plot));
   }
   if (rest.empty()) return out;
-  return out + figure_block("Further metrics", "Their last values; rounds.csv has all rounds.", "",
-                            "<ul>" + rest + "</ul>");
+  return out + figure_block("Further metrics", "Their last values; rounds.csv has those of rounds.",
+                            "", "<ul>" + rest + "</ul>");
 }
 
 std::string learning_figures(const run_result& result) {

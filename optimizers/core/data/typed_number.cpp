@@ -21,10 +21,10 @@ bool is_digit(char c) {
 
 /// Most numbers are short: whole digits over a power of ten, both exact in a double, whose quotient
 /// is then rounded as from_chars does (Clinger 1990).
-std::optional<double> read_short(std::string_view text) {
+[[gnu::always_inline]] inline std::optional<double> read_short(std::string_view text) {
   constexpr std::size_t digits_max = 15;
-  constexpr std::array powers = {1e0, 1e1, 1e2,  1e3,  1e4,  1e5,  1e6,  1e7,
-                                 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15};
+  static constexpr std::array powers = {1e0, 1e1, 1e2,  1e3,  1e4,  1e5,  1e6,  1e7,
+                                        1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15};
   const bool minus = text.starts_with('-');
   if (minus) text.remove_prefix(1);
   if (text.empty() || text.size() > digits_max) return std::nullopt;
@@ -112,9 +112,7 @@ std::string without_groups(std::string_view whole, char decimal) {
   return sign.empty() || since == 3 ? digits : std::string();
 }
 
-}  // namespace
-
-std::optional<double> read_float64(std::string_view text, char decimal) {
+[[gnu::noinline]] std::optional<double> read_any(std::string_view text, char decimal) {
   if (const auto plain = decimal == '.' ? read_plain(text) : read_comma(text)) return plain;
   if (text.empty() || text.size() > number_bytes_max) return std::nullopt;
   std::string normal = take_sign(text) ? "-" : "";
@@ -130,6 +128,15 @@ std::optional<double> read_float64(std::string_view text, char decimal) {
   if (!rest.empty() && rest[0] == decimal) normal[normal.size() - rest.size()] = '.';
   if (!rest.empty() && normal.find_first_not_of("0123456789.eE+-") != std::string::npos) return {};
   return read_plain(normal);
+}
+
+}  // namespace
+
+std::optional<double> read_float64(std::string_view text, char decimal) {
+  if (decimal == '.') {
+    if (const auto number = read_short(text)) return *number;
+  }
+  return read_any(text, decimal);
 }
 
 std::optional<float> read_number(std::string_view text, char decimal) {

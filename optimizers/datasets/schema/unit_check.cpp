@@ -133,7 +133,9 @@ std::optional<scale_difference> compare_scales(const column_moments& own,
   if (own.mean * other.mean > 0) {
     const double level = std::log(own.mean / other.mean);
     const double level_error = std::sqrt(variance(own) + variance(other));
-    const double leeway = std::max(0.2, std::abs(level) / 6) + 2 * spread_error;
+    // A unit scales the spread too. Older patients have a larger mean age, but hardly more spread.
+    const double leeway =
+        std::min(std::max(0.2, std::abs(level) / 6) + 2 * spread_error, std::abs(level) / 3);
     if (std::abs(level) >= standard_errors_min * level_error &&
         is_unit_factor(std::abs(level), level_error) && std::abs(spread - level) <= leeway)
       return scale_difference{own.mean / other.mean};

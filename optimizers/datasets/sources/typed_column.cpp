@@ -43,7 +43,7 @@ void typed_column::add_integer(std::int64_t number) {
   add(static_cast<double>(number));
 }
 
-void typed_column::add_text(std::string_view text) {
+[[gnu::flatten]] void typed_column::add_text(std::string_view text) {
   if (what != kind::text) {
     std::string buffer;
     for (std::size_t row = 0; row < numbers_.size(); ++row) append(stored(row, buffer));
@@ -61,7 +61,7 @@ void typed_column::append(std::string_view text) {
   ends_.push_back(static_cast<std::uint32_t>(letters_.size()));
 }
 
-void typed_column::finish() {
+[[gnu::flatten]] void typed_column::finish() {
   if (what != kind::text) return;
   std::vector<double> read;
   std::string unused;

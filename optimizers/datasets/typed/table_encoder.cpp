@@ -22,11 +22,11 @@ float scaled_cell(double x, const schema_column& column) {
 
 }  // namespace
 
-double table_encoder::bound_column::number(std::optional<std::size_t> row) const {
+inline double table_encoder::bound_column::number(std::optional<std::size_t> row) const {
   return row && !numbers.empty() ? numbers[*row] * factor : missing_cell;
 }
 
-std::uint32_t table_encoder::bound_column::slot(std::optional<std::size_t> row) const {
+inline std::uint32_t table_encoder::bound_column::slot(std::optional<std::size_t> row) const {
   const auto code = row && !codes.empty() ? codes[*row] : coded_cells::empty;
   return code == coded_cells::empty ? missing_slot : slots[code];
 }
@@ -36,7 +36,7 @@ bool table_encoder::bound_column::is_missing(std::optional<std::size_t> row) con
 }
 
 // Part of the model's format. Numbers count as float32, which every format can store.
-std::uint64_t table_encoder::bound_column::hash(std::size_t row) const {
+inline std::uint64_t table_encoder::bound_column::hash(std::size_t row) const {
   if (!codes.empty()) return slot(row) == missing_slot ? 0 : hashes[codes[row]];
   const double x = number(row);
   if (std::isnan(x)) return 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <numeric>
 #include <utility>
 
 #include "optimizers/core/data/table_summary.hpp"
@@ -12,6 +13,22 @@
 namespace starling::optimizers {
 
 namespace {
+
+/// Hashes with their rows, sorted. They are uniform, so their first bits nearly sort them.
+std::vector<std::pair<std::uint64_t, std::uint32_t>> rows_by_hash(
+    std::span<const std::uint64_t> hashes) {
+  constexpr unsigned bits = 16;
+  std::vector<std::uint32_t> ends((1U << bits) + 1);
+  for (const auto hash : hashes) ++ends[(hash >> (64 - bits)) + 1];
+  std::partial_sum(ends.begin(), ends.end(), ends.begin());
+  std::vector<std::pair<std::uint64_t, std::uint32_t>> order(hashes.size());
+  for (std::uint32_t row = 0; row < hashes.size(); ++row)
+    order[ends[hashes[row] >> (64 - bits)]++] = {hashes[row], row};
+  std::uint32_t begin = 0;
+  for (const auto end : ends)
+    std::sort(order.begin() + std::exchange(begin, end), order.begin() + end);
+  return order;
+}
 
 class example_maker {
  public:
@@ -88,9 +105,7 @@ class example_maker {
   /// Returns the lines of the rows without a known label.
   std::vector<std::uint64_t> place_rows(const typed_table& table, const table_encoder& encoder) {
     const auto hashes = encoder.row_hashes();
-    std::vector<std::pair<std::uint64_t, std::uint32_t>> order(hashes.size());
-    for (std::uint32_t row = 0; row < order.size(); ++row) order[row] = {hashes[row], row};
-    std::ranges::sort(order);
+    const auto order = rows_by_hash(hashes);
     std::vector<row_place> places(order.size());
     std::vector<std::uint64_t> unlabelled;
     for (std::size_t row = 0; row < places.size(); ++row) {
@@ -106,6 +121,16 @@ class example_maker {
       parts_[i].inputs.resize(sizes[i] * features_);
     }
     for (std::size_t row = 0; row < places.size(); ++row) {
+      // The examples are written in no order, which the processor cannot foresee.
+      constexpr std::size_t ahead = 16;
+      if (const auto next = row + ahead;
+          next < places.size() && places[next] != row_place::unlabelled) {
+        const auto& later = parts_[static_cast<std::size_t>(places[next])];
+        const float* inputs = later.inputs.data() + positions[next] * features_;
+        __builtin_prefetch(inputs, 1);
+        __builtin_prefetch(inputs + features_, 1);
+        __builtin_prefetch(&later.targets[positions[next]], 1);
+      }
       if (places[row] == row_place::unlabelled) continue;
       auto& part = parts_[static_cast<std::size_t>(places[row])];
       encoder.write_inputs(row,

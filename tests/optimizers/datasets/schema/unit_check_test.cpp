@@ -50,6 +50,7 @@ TEST_CASE("another zero, and another unit of numbers around zero, are noticed") 
 
 TEST_CASE("older patients, more smokers and sampling noise are no other unit") {
   CHECK_FALSE(compare_scales({62, 14, 200}, {35, 12, 200}));
+  CHECK_FALSE(compare_scales({39.4, 14.6, 216}, {26.2, 12.2, 569}));  // first class, and others
   CHECK_FALSE(compare_scales({0.45, std::sqrt(0.45 * 0.55), 500}, {0.1, 0.3, 500}));
   starling::messages::random_source random(1);
   const auto sample = [&random](int rows, bool skewed) {
