@@ -21,7 +21,12 @@ namespace starling::model {
 struct linear {};
 /// Multinomial logistic regression.
 struct softmax {};
-enum class activation : unsigned char { relu, tanh };
+/// `automatic`: tanh for classes, and ReLU for a quantity.
+enum class activation : unsigned char { relu, tanh, automatic };
+[[nodiscard]] constexpr activation activation_for(activation chosen, bool has_classes) {
+  if (chosen != activation::automatic) return chosen;
+  return has_classes ? activation::tanh : activation::relu;
+}
 /// Fully connected layers, softmax cross-entropy (or squared loss when the data has no classes).
 struct mlp {
   std::vector<std::size_t> layers;  ///< Inputs, hidden layers, outputs: {784, 128, 10}.

@@ -175,6 +175,8 @@ constexpr std::array edition_entries{
                "For a table in synchronous rounds: a mesh of up to 16 nodes, or else a star",
                topology_for_table),
     for_tables("model.layers", "[auto, 64, auto]", may_choose_layers, "For a table"),
+    for_tables("model.hidden", "auto", may_choose_activation,
+               "For a table, unless `model.layers` is set"),
     for_tables("strategy.kind", "adamw", may_choose_optimizer,
                "For a table and `linear`, `softmax` or `mlp`, without `strategy.momentum`"),
     for_tables("strategy.learning_rate", "0.005", has_chosen_optimizer, with_adamw),

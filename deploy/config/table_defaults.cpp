@@ -88,6 +88,10 @@ bool may_choose_layers(const swarm_options& o, swarm_use use) {
          std::holds_alternative<model::mlp>(o.model);
 }
 
+bool may_choose_activation(const swarm_options& o, swarm_use use) {
+  return may_choose_layers(o, use) && !states_key(o, "model.layers");
+}
+
 bool may_choose_optimizer(const swarm_options& o, swarm_use use) {
   return learns_from_table(o, use) && has_small_model(o, use) && !use.own_optimizer &&
          !o.own.contains("strategy") && !states_key(o, "strategy.momentum");

@@ -20,6 +20,7 @@ bool may_detect_regression(const swarm_options& o, swarm_use use);
 bool may_choose_topology(const swarm_options& o, swarm_use use);
 std::string topology_for_table(const swarm_options& o);
 bool may_choose_layers(const swarm_options& o, swarm_use use);
+bool may_choose_activation(const swarm_options& o, swarm_use use);
 bool may_choose_optimizer(const swarm_options& o, swarm_use use);
 bool has_chosen_optimizer(const swarm_options& o, swarm_use use);
 bool may_scale_decay(const swarm_options& o, swarm_use use);

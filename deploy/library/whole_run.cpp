@@ -1,5 +1,4 @@
 #include "deploy/library/whole_run.hpp"
-#include "deploy/library/extension/start_inputs.hpp"
 
 #include <algorithm>
 #include <new>
@@ -26,6 +25,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/divergence.hpp"
 #include "deploy/library/extension/extensions.hpp"
+#include "deploy/library/extension/start_inputs.hpp"
 #include "deploy/library/model_record.hpp"
 #include "deploy/library/start_point.hpp"
 #include "deploy/library/state/checkpoint_writer_driver.hpp"
@@ -254,6 +254,10 @@ void whole_run::prepare_training(actors::plug_ins own) {
   own.check_size = nullptr;
   check_and_record_names(recorded);
   check_combinations(own);
+  if (own.start && own.start_notes) {
+    const auto warning = check_activation(*own.start_notes, options_.model, ready_.data);
+    if (!warning.empty()) tell(run_news::kind::warning, warning, {run_cause::model_warning});
+  }
   if (starts_from_model) {
     for (const auto& warning : modules().warnings_on_start(*wishes_.start_from, ready_.data)) {
       tell(run_news::kind::warning, warning, {run_cause::model_warning});

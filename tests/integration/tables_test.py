@@ -162,6 +162,17 @@ class Tables(runs.Workplace):
                           status=2)
         self.assertIn("the label of the earlier training, 'diagnosis'", said)
 
+    def test_a_starting_model_keeps_its_activation(self):
+        self.write("t.csv", SITES["north"])
+        data = {"path": "t.csv", "label": "diagnosis"}
+        self.train(data, "--set=model.hidden=relu")
+        remedy = "set model.hidden: relu"
+        self.assertIn(remedy, self.train(data, "--start-from=run", report="a", status=2))
+        self.assertIn(remedy, self.train(data, "--start-from=run", "--set=model.hidden=tanh",
+                                         report="b"))
+        self.assertNotIn(remedy, self.train(data, "--start-from=run", "--set=model.hidden=relu",
+                                            report="c"))
+
     def test_a_resumed_run_has_the_bits_of_a_whole_one(self):
         self.write("t.csv", SITES["south"])
         data = {"path": "t.csv", "label": "diagnosis"}

@@ -95,9 +95,11 @@ void add_model(std::vector<key>& all) {
       member, [](auto& m) -> decltype(&m.layers) { return &m.layers; }));
   all.push_back(held_key({"model.hidden", set_by::anybody, hold::all_hosts, scope::training},
                          one_of<model::activation>({{"relu", model::activation::relu},
-                                                    {"tanh", model::activation::tanh}}),
-                         "The activation function of the hidden layers.", member,
-                         [](auto& m) -> decltype(&m.hidden) { return &m.hidden; }));
+                                                    {"tanh", model::activation::tanh},
+                                                    {"auto", model::activation::automatic}}),
+                         "The activation function of the hidden layers. `auto` is `tanh` for "
+                         "classes, and `relu` for a quantity.",
+                         member, [](auto& m) -> decltype(&m.hidden) { return &m.hidden; }));
 }
 
 void add_steps(std::vector<key>& all) {

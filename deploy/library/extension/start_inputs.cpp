@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/core/plan/plug_ins.hpp"
+#include "optimizers/core/model_files/model_metadata.hpp"
 
 namespace starling::deploy {
 
@@ -84,6 +85,20 @@ void require_known_levels(const std::map<std::string, std::string>& notes,
           named.level + "' in column '" + named.column +
           "', which it does not know\nhint: map it to a known category, or train a new model",
       {named.is_here ? run_cause::undeclared_level : run_cause::stopped_elsewhere, named.column});
+}
+
+std::string check_activation(const std::map<std::string, std::string>& notes,
+                             const model::options& chosen, const optimizers::data_split& data) {
+  const auto* dense = std::get_if<model::mlp>(&chosen);
+  if (dense == nullptr || dense->layers.size() < 3 || !data.train || !notes.contains("activation"))
+    return {};
+  const std::string used = optimizers::notes_on_model(chosen, *data.train).at("activation");
+  const std::string other = used == "relu" ? "tanh" : "relu";
+  if (notes.at("activation") != other) return {};
+  const auto finding = "the starting model was trained with " + other + ", and this run uses " +
+                       used + ", which changes what it predicts: set model.hidden: " + other;
+  if (dense->hidden != model::activation::automatic) return finding;
+  throw invalid_swarm("--start-from", finding, {run_cause::bad_setting, "model.hidden"});
 }
 
 }  // namespace starling::deploy

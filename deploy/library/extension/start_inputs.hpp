@@ -4,6 +4,7 @@
 #include <string>
 
 #include "optimizers/core/data/dataset.hpp"
+#include "optimizers/options.hpp"
 
 namespace starling::deploy {
 
@@ -14,5 +15,11 @@ namespace starling::deploy {
 /// Throws: invalid_swarm.
 void require_known_levels(const std::map<std::string, std::string>& notes,
                           const optimizers::data_split& data);
+
+/// A warning if the starting model had another activation than `chosen` states; or else nothing.
+///
+/// Throws: invalid_swarm, if `chosen` leaves the activation open, and would get another.
+std::string check_activation(const std::map<std::string, std::string>& notes,
+                             const model::options& chosen, const optimizers::data_split& data);
 
 }  // namespace starling::deploy

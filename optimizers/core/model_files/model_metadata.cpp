@@ -12,7 +12,8 @@ using nlohmann::json;
 model_metadata notes_on_model(const starling::model::options& model, const dataset& learned) {
   model_metadata notes{{"output", learned.classes > 0 ? "softmax" : "linear"}};
   if (const auto* layers = std::get_if<starling::model::mlp>(&model)) {
-    notes["activation"] = layers->hidden == starling::model::activation::relu ? "relu" : "tanh";
+    const auto hidden = activation_for(layers->hidden, learned.classes > 0);
+    notes["activation"] = hidden == starling::model::activation::relu ? "relu" : "tanh";
   }
   if (const auto stack = layers_of(model)) {
     notes["stack"] = json(*stack).dump();

@@ -76,8 +76,9 @@ made make(starling::model::mlp m, const dataset& d) {
                    (d.classes == 0 ? "one real target" : std::to_string(d.classes) + " classes") +
                    "; the last layer must be " + std::to_string(outputs)};
   }
-  return made(std::make_shared<const mlp>(
-      m.layers, m.hidden, d.classes == 0 ? loss_kind::squared : loss_kind::cross_entropy));
+  return made(
+      std::make_shared<const mlp>(m.layers, activation_for(m.hidden, d.classes > 0),
+                                  d.classes == 0 ? loss_kind::squared : loss_kind::cross_entropy));
 }
 
 }  // namespace

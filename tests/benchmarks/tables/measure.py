@@ -61,7 +61,10 @@ class Table:
         return numpy.mean([metrics.roc_auc_score(truth == name, said[:, i])
                            for i, name in enumerate(self.classes)])
 
-    def peers(self):
+    def peers(self, seed=None):
+        """Scores of the two. With a seed, they learn from 80 % of the rows, as Starling does."""
+        used = self.given if seed is None else self.given.sample(frac=0.8, random_state=seed)
+
         def inputs(rows):
             rows = rows.drop(columns=self.label)
             return rows.astype({name: float if name in self.numbers else str for name in rows})
@@ -71,12 +74,12 @@ class Table:
                                     preprocessing.StandardScaler()), self.numbers),
             remainder=preprocessing.OneHotEncoder(handle_unknown="ignore", min_frequency=3,
                                                   max_categories=200, sparse_output=False))
-        given = encoder.fit_transform(inputs(self.given))
+        given = encoder.fit_transform(inputs(used))
         kept = encoder.transform(inputs(self.kept))
         models = ((linear_model.Ridge(), ensemble.HistGradientBoostingRegressor(random_state=0))
                   if self.regression else (linear_model.LogisticRegression(max_iter=300),
                                            ensemble.HistGradientBoostingClassifier(random_state=0)))
-        fitted = [model.fit(given, self.given[self.label]) for model in models]
+        fitted = [model.fit(given, used[self.label]) for model in models]
         return [self.score((one.predict if self.regression else one.predict_proba)(kept))
                 for one in fitted]
 
@@ -116,6 +119,7 @@ def run(program, swarm, *flags):
 def quality(program, *seeds):
     seeds = [int(seed) for seed in seeds] or [7]
     near = numpy.zeros((len(seeds), len(LAYOUTS), 2), int)
+    near_itself = numpy.zeros((len(seeds), 2), int)
     slowest, questions = 0, numpy.zeros((len(seeds), len(LAYOUTS)), int)
     for entry in CLASSIFICATIONS + REGRESSIONS:
         table = Table(entry)
@@ -123,7 +127,9 @@ def quality(program, *seeds):
         peers = numpy.array(table.peers())
         runs = numpy.array([[table.train(program, layout, seed) for layout in LAYOUTS]
                             for seed in seeds])
-        near += runs[:, :, :1] >= peers - (0.05 if table.regression else 0.02)
+        bars = peers - (0.05 if table.regression else 0.02)
+        near += runs[:, :, :1] >= bars
+        near_itself += numpy.array([table.peers(seed) for seed in seeds]) >= bars
         slowest = max(slowest, runs[:, :, 1].max())
         questions += runs[:, :, 2].astype(int)
         print(table.name, "linear and boosting", peers.round(3), *LAYOUTS, runs[0, :, 0].round(3),
@@ -132,6 +138,7 @@ def quality(program, *seeds):
         print("seed", seed, *(f"| {layout}: near linear {one[0]}, near boosting {one[1]}, "
                               f"{units} questions about units"
                               for layout, one, units in zip(LAYOUTS, counts, asked)))
+    print("scikit-learn on 80 % of the rows is near itself, linear and boosting:", *near_itself)
     print(f"the slowest run took {slowest:.1f} s")
 
 

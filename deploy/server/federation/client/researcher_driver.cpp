@@ -165,8 +165,9 @@ void resolve_edition_for(bool may_be_typed, run_plan& plan) {
   if (may_be_typed || stated.contains("data.reader") || !plan.settings.contains("data.reader"))
     return;
   // Without validation rows, patience would let the test rows choose the model.
-  for (const auto* key : {"data.reader", "data.test_fraction", "data.validation_fraction",
-                          "data.detect_regression", "strategy.scale_batch", "rounds.patience"}) {
+  for (const auto* key :
+       {"data.reader", "data.test_fraction", "data.validation_fraction", "data.detect_regression",
+        "strategy.scale_batch", "model.hidden", "rounds.patience"}) {
     if (!stated.contains(key)) plan.settings.erase(key);
   }
 }
