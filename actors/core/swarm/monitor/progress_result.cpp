@@ -169,8 +169,10 @@ void progress::decide_on_pooled(round_report& report) {
   // Without a host, a model may get better for the others and worse for that one. So such rounds
   // compete only until the host is back.
   if (with_absent.is_stale && !before_absence_) before_absence_.emplace(best_, in_vain_);
-  if (!with_absent.is_stale && before_absence_)
-    std::tie(best_, in_vain_) = *std::exchange(before_absence_, std::nullopt);
+  if (!with_absent.is_stale && before_absence_) {
+    if (best_.round != before_absence_->first.round) std::tie(best_, in_vain_) = *before_absence_;
+    before_absence_.reset();
+  }
   pooled.loss = with_absent.loss;
   if (rounds.monitor != "loss") pooled.metrics[second] = with_absent.accuracy;
   if (!std::isnan(monitored_figure(rounds, pooled))) check_patience(pooled);
