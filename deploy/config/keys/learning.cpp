@@ -93,13 +93,12 @@ void add_model(std::vector<key>& all) {
       "Layer sizes: inputs, hidden layers, outputs. `auto` takes the size from the data. "
       "With a table, the first and last size always come from the data.",
       member, [](auto& m) -> decltype(&m.layers) { return &m.layers; }));
+  using enum model::activation;
   all.push_back(
       held_key({"model.hidden", set_by::anybody, hold::all_hosts, scope::training},
-               one_of<model::activation>({{"relu", model::activation::relu},
-                                          {"tanh", model::activation::tanh},
-                                          {"auto", model::activation::automatic}}),
-               "The hidden layers' activation. `auto`: `tanh` for classes, or else `relu`.", member,
-               [](auto& m) -> decltype(&m.hidden) { return &m.hidden; }));
+               one_of<model::activation>({{"relu", relu}, {"tanh", tanh}, {"auto", automatic}}),
+               "The hidden layers' activation. `auto` is `tanh` for classes, or else `relu`.",
+               member, [](auto& m) -> decltype(&m.hidden) { return &m.hidden; }));
 }
 
 void add_steps(std::vector<key>& all) {
