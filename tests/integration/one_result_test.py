@@ -191,7 +191,8 @@ class OneResult(unittest.TestCase):
         self.assertEqual(self.swarm_model("abcdef"), whole)
 
     def test_in_edition_2_a_run_folder_stands_for_the_agreed_model(self):
-        self.fleet.start("c", more=flags("topology.kind=ring", "hosts.agree_on_model=true"))
+        self.fleet.start("c", more=flags("topology.kind=ring", "swarm.edition=2",
+                                         "hosts.prefer_swarm_model=false"))
         self.fleet.start(*"abdef", more=flags("topology.kind=ring", "swarm.edition=2"))
         self.assertEqual(self.swarm_model("abcdef")["hosts"], 5)
         agreed = self.call("predict", "b/swarm_model.safetensors", "b.csv")

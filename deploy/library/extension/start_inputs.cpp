@@ -95,8 +95,8 @@ std::string check_activation(const std::map<std::string, std::string>& notes,
   const std::string used = optimizers::notes_on_model(chosen, *data.train).at("activation");
   const std::string other = used == "relu" ? "tanh" : "relu";
   if (notes.at("activation") != other) return {};
-  const auto finding = "the starting model was trained with " + other + ", and this run uses " +
-                       used + ", which changes what it predicts: set model.hidden: " + other;
+  auto finding = "the starting model was trained with " + other + ", and this run uses " + used +
+                 ", which changes what it predicts: set model.hidden: " + other;
   if (dense->hidden != model::activation::automatic) return finding;
   throw invalid_swarm("--start-from", finding, {run_cause::bad_setting, "model.hidden"});
 }

@@ -165,7 +165,7 @@ std::string local_seconds(const std::string& column, const parquet_column& store
 std::string selection_of(std::size_t position, int type, const parquet_column& stored,
                          typed_column& into) {
   using kind = typed_column::kind;
-  const auto column = '#' + std::to_string(position + 1);
+  auto column = '#' + std::to_string(position + 1);
   const auto in_days = [&](kind what, const std::string& amount, double per_day = 86'400) {
     into.what = what;
     return '(' + amount + ")::DOUBLE / " + exact_field(per_day);

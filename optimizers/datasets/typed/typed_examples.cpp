@@ -151,7 +151,12 @@ class example_maker {
     out_.causes.insert(table.source().causes.begin(), table.source().causes.end());
     for (std::size_t i = 0; i < table.names().size(); ++i) {
       const auto& remark = table.source().all.columns[i]->remark;
-      if (!remark.empty()) remarks.push_back(lead + "'" + table.names()[i] + "': " + remark);
+      if (!remark.empty())
+        remarks.emplace_back(lead)
+            .append("'")
+            .append(table.names()[i])
+            .append("': ")
+            .append(remark);
     }
     for (const auto& remark : encoder.remarks()) remarks.push_back(lead + remark);
     if (unlabelled.empty()) return;

@@ -3,7 +3,6 @@ from __future__ import annotations
 
 import json
 import os
-import socket
 import struct
 from typing import Any, Mapping
 
