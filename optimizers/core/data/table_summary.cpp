@@ -63,7 +63,8 @@ std::vector<std::string> column_lines(const table_summary& table, std::size_t li
   const auto numbers = table.columns.size() - shown.size();
   const auto others = shown.size() - std::min(shown.size(), lines_max);
   if (others > 0) {
-    std::ranges::stable_partition(shown, [](auto* one) { return one->use != column_use::input; });
+    std::stable_partition(shown.begin(), shown.end(),
+                          [](auto* one) { return one->use != column_use::input; });
     shown.resize(lines_max);
   }
   std::vector<std::string> lines;

@@ -388,7 +388,7 @@ TEST_CASE("trainer actors: their saved model can be loaded, and training goes on
 
 TEST_CASE("trainer actors: those of all hosts begin with the first host's model") {
   trainers_application app;
-  const auto trainer = app.trainer();
+  auto trainer = app.trainer();
   const auto results = support::results_of_two_hosts([&](const swarm& both, std::size_t host) {
     const messages::tensor own(std::vector{host == 0 ? 10.0F : 50.0F});
     return both.train(actor_trainers([trainer](auto) { return trainer; }, own)).max_rounds(2);

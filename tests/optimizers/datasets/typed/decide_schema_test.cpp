@@ -32,7 +32,8 @@ TEST_CASE("typed schema: a column that looks like numbers at one site has catego
                                             {{"1", "2"}, {"2", "3a"}},
                                             {{"no"}, {"yes", "maybe"}},
                                             {{"01", "02"}, {"10", "11"}}}) {
-    CAPTURE(first.front());
+    const auto& shown = first.front();
+    CAPTURE(shown);
     const auto column = column_of(reading({site_with(first), site_with(second)}), "c");
     CHECK(column.type == column_type::category);
     for (const auto* own : {&first, &second}) {
