@@ -22,6 +22,7 @@ class Healing(consortium.Consortium):
         return self.submit("--minimum=4", "--set=aggregation.byzantine=1",
                            f"--set=topology.kind={topology}", f"--set=rounds.max={rounds}",
                            f"--set=strategy.local_steps={STEPS}",
+                           "--set=evaluation.every=1", "--set=rounds.patience=0",
                            "--set=strategy.learning_rate=0.00001")
 
     def numbers_in_log(self, site, run, pattern):
