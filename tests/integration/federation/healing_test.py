@@ -23,6 +23,7 @@ class Healing(consortium.Consortium):
                            f"--set=topology.kind={topology}", f"--set=rounds.max={rounds}",
                            f"--set=strategy.local_steps={STEPS}",
                            "--set=evaluation.every=1", "--set=rounds.patience=0",
+                           "--set=strategy.kind=sgd", "--set=data.validation_fraction=0",
                            "--set=strategy.learning_rate=0.00001")
 
     def numbers_in_log(self, site, run, pattern):
