@@ -117,7 +117,9 @@ class Swarm:
             "swarm": {"edition": 2, "nodes": count}, "topology": {"kind": topology},
             "rounds": {}, "faults": {"work": "800ms"}, "model": {"kind": "softmax"},
             "strategy": {"kind": "sgd", "local_steps": STEPS, "batch": BATCH},
-            "data": {"kind": "csv", "path": "{host}.csv", "label": "label"}, "hosts": {}}
+            "data": {"kind": "csv", "path": "{host}.csv", "label": "label",
+                     # Without validation rows, each round is evaluated and the run has them all.
+                     "validation_fraction": 0, "test_fraction": 0.2, "reader": 2}, "hosts": {}}
 
     def address(self, machine):
         if self.network:
