@@ -1,12 +1,12 @@
 #include "deploy/cli/flags/script_flags.hpp"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 
 #include <nlohmann/json.hpp>
 
 #include "deploy/config/document.hpp"
-#include "deploy/config/key.hpp"
 #include "optimizers/core/data/member_paths.hpp"
 
 namespace starling::deploy {
@@ -66,10 +66,12 @@ std::string add_rehearsal(const std::string& given, const node& document, overri
   add_default("topology.kind", "star");
   const bool has_script = value_of("script.file") || !value_of("script").value_or("").empty();
   if (has_script) all.push_back({"script.data", list_text(sites), "--data"});
-  const auto describes_data = [&](const key& one) {
-    return one.chooser == "data.kind" && value_of(one.path);
-  };
-  if (!has_script || std::ranges::any_of(keys(), describes_data)) {
+  // Otherwise `data` stays as it is, because the script's checkpoints record it.
+  constexpr std::array table_keys{
+      "data.where",     "data.columns", "data.variables", "data.derive",   "data.mapping",
+      "data.separator", "data.decimal", "data.header",    "data.encoding", "data.sheet"};
+  const auto is_set = [&](const char* path) { return value_of(path).has_value(); };
+  if (!has_script || std::ranges::any_of(table_keys, is_set)) {
     add_default("data.kind", "csv");
     all.push_back({"data.path", folder, "--data"});
   }
