@@ -11,5 +11,5 @@ starling_script_test("clusters: Kubernetes"
 starling_script_test("clusters: Prometheus answers the engineer on call"
   on_call_test.py ${program} GROUP clusters SERIAL)
 set_tests_properties("clusters: Kubernetes and the images are made"
-  PROPERTIES FIXTURES_SETUP images)
-set_tests_properties("clusters: Kubernetes" PROPERTIES FIXTURES_REQUIRED images)
+  PROPERTIES FIXTURES_SETUP container_images)
+set_tests_properties("clusters: Kubernetes" PROPERTIES FIXTURES_REQUIRED container_images)

@@ -95,11 +95,12 @@ class Restore(consortium.Consortium):
         for name in "north", "south":
             (self.folder / name / "own.csv").write_text(header + random_labels(name, 200))
             self.configure(name, {"path": "own.csv", "factors": {}})
-        run = self.submit("--set=model.layers=[auto,128,auto]", "--set=rounds.max=120",
+        run = self.submit("--set=model.layers=[auto,128,auto]", "--set=rounds.max=900",
                           "--set=strategy.local_steps=100", "--set=strategy.learning_rate=0.05",
                           "--set=checkpoint.every=1", "--set=swarm.edition=1")
-        self.reaches(run, 40)
+        self.reaches(run, 200)
         self.kill("south")
+        self.assertEqual(self.state(run)["state"], "running")
         with open(self.folder / "south/own.csv", "a") as file:
             file.write(random_labels("new", 5))
         self.serve("south")
