@@ -130,8 +130,12 @@ cut_choice choose_cut(const plan& run, const offers_by_host& offers, bool on_hos
                                             std::to_string(model.blocks) + " blocks");
 
   const auto idle = optimizers::idle_shares(out.cut, capacities, load.micro_batches);
+  // Only now, because hosts of all releases must choose the same cut.
+  auto real_load = load;
+  if (may_spill_parameters(o)) real_load.copies = 4.5;
   for (std::size_t part = 0; part < out.cut.size(); ++part) {
-    const auto bytes = std::min(1e15, optimizers::stage_bytes(model, load, part, out.cut[part]));
+    const auto bytes =
+        std::min(1e15, optimizers::stage_bytes(model, real_load, part, out.cut[part]));
     out.stages.push_back({optimizers::part_of_cut(out.cut, part).first_block, out.cut[part],
                           static_cast<std::uint64_t>(bytes), idle[part]});
   }

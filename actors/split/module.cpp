@@ -23,7 +23,9 @@ constexpr std::uint64_t split_program_bytes = std::uint64_t{96} << 20U;
 std::vector<std::uint64_t> wanted_cut(const swarm_options& o, const plug_ins& own) {
   if (o.split.blocks) return {o.split.blocks->begin(), o.split.blocks->end()};
   std::vector<std::uint64_t> cut;
-  std::istringstream recorded(own.resumed ? own.resumed->note(cut_note) : "");
+  std::istringstream recorded(own.resumed ? own.resumed->note(cut_note)
+                              : own.split ? own.split->start_cut
+                                          : "");
   for (std::uint64_t blocks = 0; recorded >> blocks; recorded.ignore()) cut.push_back(blocks);
   return cut;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "actors/core/jury/thread_workers_driver.hpp"
 #include "actors/core/task/federated.hpp"
 #include "actors/core/task/learning.hpp"
 #include "actors/core/task/pretrained_task.hpp"
@@ -30,7 +31,9 @@ std::string tokenizer_mark(const optimizers::dataset& text) {
 class native_model final : public split_model {
  public:
   native_model(swarm_options options, plug_ins own, std::span<const node_id> nodes)
-      : o_(std::move(options)), own_(std::move(own)) {
+      : o_(std::move(options)),
+        own_(std::move(own)),
+        threads_each_(own_.split && !nodes.empty() ? own_.split->threads / nodes.size() : 1) {
     for (const auto node : nodes) {
       if (node.value % o_.split.parts == 0) load(node.value / o_.split.parts);
     }
@@ -68,6 +71,7 @@ class native_model final : public split_model {
 
   made_stage make_stage(node_id node, const optimizers::model_part& part) override {
     optimizers::native_stage_options how{blocks_, part, gradient_strategy(o_).value(), o_.seed};
+    how.team = new_team();
     if (const auto* pretrained = std::get_if<model::pretrained>(&o_.model))
       how.start = pretrained->folder;
     const bool has_own_start = own_.split && !own_.split->start.empty();
@@ -86,6 +90,13 @@ class native_model final : public split_model {
   }
 
  private:
+  [[nodiscard]] optimizers::thread_team new_team() const {
+    if (threads_each_ < 2) return {};
+    return {threads_each_,
+            [workers = std::make_shared<thread_workers>(threads_each_)](
+                std::size_t count, const auto& part) { workers->each(count, part); }};
+  }
+
   [[nodiscard]] std::filesystem::path path_of(std::size_t pipeline) const {
     if (own_.data) return {};
     const auto& common = *optimizers::path_of(o_.data);
@@ -151,7 +162,8 @@ class native_model final : public split_model {
         {.model = blocks_,
          .part = part,
          .for_timing = true,
-         .train = part.has_ends ? shares_.begin()->second : optimizers::shard()});
+         .train = part.has_ends ? shares_.begin()->second : optimizers::shard(),
+         .team = new_team()});
     const auto took = time_stage(*timed, part.has_ends, micro_batch_size(work_of_stages(o_)),
                                  blocks_->length * blocks_->width, 3);
     unit.nanoseconds =
@@ -160,6 +172,7 @@ class native_model final : public split_model {
 
   swarm_options o_;
   plug_ins own_;
+  std::size_t threads_each_;
   std::map<std::filesystem::path, optimizers::data_split> texts_;
   std::map<std::size_t, optimizers::shard> shares_;  ///< By pipeline.
   std::shared_ptr<const optimizers::decoder_blocks> blocks_;

@@ -117,12 +117,13 @@ bool pipeline_pass::lead(std::vector<packet>& out) {
 
 void pipeline_pass::begin_step(std::vector<packet>& out) {
   rows_ = terms_.next_batch();
+  if (terms_.evaluates) numbered_ += started_;
   started_ = scored_ = 0;
   count_ = terms_.evaluates ? (rows_.size() + terms_.examples_max - 1) / terms_.examples_max
                             : std::min(terms_.micro_batches, rows_.size());
+  if (count_ == 0 && terms_.generates && model_->needs_token()) count_ = 1;
   if (count_ > 0) return;
-  const auto examples = static_cast<double>(examples_);
-  sums_ = {sums_.loss / examples, sums_.accuracy / examples};
+  sums_ = {sums_.loss / weight_, sums_.accuracy / weight_};
   awaited_ = packet::end;
   send({.round = {},
         .what = packet::end,
@@ -150,10 +151,14 @@ void pipeline_pass::take_back(const packet& returned, std::vector<packet>& out) 
     const auto which = own_micro_batch(scored_++);
     const auto inputs = checked_values(returned, which);
     if (fault_) return;
-    auto [figures, gradient] = model_->loss(which, inputs);
-    sums_.loss += static_cast<double>(which.examples) * figures.loss;
-    sums_.accuracy += static_cast<double>(which.examples) * figures.accuracy;
-    examples_ += which.examples;
+    auto [figures, gradient, given_weight] = model_->loss(which, inputs);
+    if (const auto weight = given_weight.value_or(static_cast<double>(which.rows.size()));
+        weight > 0) {
+      sums_.loss += weight * figures.loss;
+      sums_.accuracy += weight * figures.accuracy;
+      weight_ += weight;
+    }
+    examples_ += which.rows.size();
     return terms_.evaluates ? held_.pop_front()
                             : send(packet::gradients, which, std::move(gradient), out);
   }
@@ -178,9 +183,11 @@ micro_batch pipeline_pass::micro_batch_of(std::uint64_t number, std::size_t exam
 }
 
 micro_batch pipeline_pass::own_micro_batch(std::uint64_t number) const {
+  if (rows_.empty()) return {.number = numbered_, .examples = 1, .generates = true};
   const auto first = number * rows_.size() / count_;
-  auto which = micro_batch_of(number, (number + 1) * rows_.size() / count_ - first);
+  auto which = micro_batch_of(numbered_ + number, (number + 1) * rows_.size() / count_ - first);
   which.rows = std::span(rows_).subspan(first, which.examples);
+  if (!terms_.evaluates) which.step_rows = rows_;
   which.share = static_cast<float>(which.examples) / static_cast<float>(rows_.size());
   return which;
 }

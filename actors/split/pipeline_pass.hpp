@@ -39,6 +39,8 @@ struct pass_terms {
   std::function<std::vector<std::uint32_t>()> next_batch{};
   std::uint64_t rows = 0;  ///< Only at stage 0: the weight of the pipeline's update.
   std::function<messages::tensor(messages::tensor)> forge{};  ///< A simulated liar's gradients.
+  bool generates =
+      false;  ///< Only at stage 0: after the rows, for as long as its model needs tokens.
 };
 
 struct pass_figures {
@@ -118,7 +120,9 @@ class pipeline_pass {
   std::uint64_t scored_ = 0;                ///< Those whose loss is known.
   std::optional<packet::kind> awaited_;     ///< It is on its way round the ring.
   std::vector<messages::tensor> returned_;  ///< The gradients for the embedding.
+  std::uint64_t numbered_ = 0;              ///< An evaluation has one step, so its numbers go on.
   optimizers::evaluation sums_;
+  double weight_ = 0;  ///< Of `sums_`.
   std::uint64_t examples_ = 0;
 };
 

@@ -5,6 +5,7 @@
 
 #include "actors/core/task/crowd.hpp"
 #include "actors/split/stage.hpp"
+#include "messages/text/printable.hpp"
 
 namespace starling::actors {
 
@@ -18,6 +19,10 @@ stage_context& running_split::add(messages::node_id node) {
     if (warnings_.size() < warnings_max && warnings_.emplace(text, cause).second && tell)
       tell(text);
   };
+  context.on_text = [this, &context](std::string text) {
+    const std::scoped_lock lock(mutex_);
+    texts_[context.pipeline] = std::move(text);
+  };
   return context;
 }
 
@@ -29,6 +34,10 @@ std::unique_ptr<program_member> running_split::make_member(messages::node_id id,
 
 void running_split::checkpoint_written(messages::round_number round) {
   for (auto& entry : stages_) entry.second.checkpoint_round = round.value;
+}
+
+void running_split::evaluated(messages::round_number round) {
+  for (auto& entry : stages_) entry.second.made.model->forget_before(round);
 }
 
 std::vector<stage_summary> running_split::summaries() const {
@@ -91,13 +100,20 @@ void running_split::complete(const plan& run, std::span<const messages::tensor> 
     result.warn(run_cause::silent_node, "pipeline " + std::to_string(pipeline) +
                                             " has not trained in " + std::to_string(rounds) +
                                             " of the rounds");
-  if (result.succeeded() && !run.home && !run.resumed &&
+  if (result.succeeded() && !run.home && !run.resumed && run.options.split.train &&
       std::ranges::none_of(result.stages, &stage_summary::micro_batches)) {
     result.stopped_by = stop_reason::nothing_trained;
     result.detail = "no pipeline has completed a round";
   }
   const std::scoped_lock lock(mutex_);
   for (const auto& [text, cause] : warnings_) result.warn(cause, text);
+  if (!texts_.empty()) result.generated = messages::printable_lines(texts_.begin()->second, "\n\t");
+  if (texts_.empty() && !run.options.split.prompt.empty() && result.succeeded() &&
+      std::ranges::count(result.stages, 0U, &stage_summary::part) > 0)
+    result.warn(
+        run_cause::ignored_setting,
+        "split.prompt: the pipeline has not reached rounds.max, so it has generated no text; "
+        "start from this result with split.train: false");
   if (parts_.empty()) return;
   messages::content_hash of_hashes;
   for (const auto& entry : parts_) of_hashes.add(std::as_bytes(std::span(entry.second.hash)));

@@ -29,6 +29,7 @@ class running_split final : public split_run {
                                                             std::shared_ptr<const plan> shared,
                                                             std::size_t incarnation) override;
   void checkpoint_written(messages::round_number round) override;
+  void evaluated(messages::round_number round) override;
   void complete(const plan& run, std::span<const messages::tensor> by_node,
                 messages::round_number round, run_result& result) override;
 
@@ -47,6 +48,7 @@ class running_split final : public split_run {
   std::map<messages::node_id, stage_context> stages_;
   std::mutex mutex_;
   std::map<std::string, run_cause> warnings_;  // guarded by mutex_
+  std::map<std::size_t, std::string> texts_;   // by pipeline; guarded by mutex_
   std::map<std::size_t, saved_part> parts_;
   messages::tensor joined_;
 };

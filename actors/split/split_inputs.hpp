@@ -78,6 +78,9 @@ struct split_inputs {
   std::uint64_t process_number = 1;
   /// Returns the offers of the hosts that have come, by their numbers.
   std::function<std::map<std::size_t, host_offer>(const host_offer&)> meet{};
+
+  std::size_t threads = 1;  ///< For all native stages of this process together.
+  std::string start_cut{};  ///< That of `start`, if this host has only its own parts of it.
 };
 
 }  // namespace starling::actors

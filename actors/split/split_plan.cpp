@@ -108,7 +108,21 @@ std::vector<node_id> nodes_of_host(const swarm_options& options, std::optional<s
   return nodes;
 }
 
+bool may_spill_parameters(const swarm_options& options) {
+  const auto& o = options;
+  const auto* plain = std::get_if<server::plain>(&o.server.step);
+  return o.script.enabled() && pipelines_of(o) == 1 && plain != nullptr &&
+         plain->learning_rate == 1 && o.adversaries.count == 0 && o.aggregation.before.empty() &&
+         o.exchange.compression == "none" && !o.compliance.encrypt && o.checkpoint.key.empty() &&
+         o.checkpoint.passphrase.empty();
+}
+
 plan plan_split(swarm_options options, const plug_ins& own, const run_context& context) {
+  options.split.train = options.split.train && (options.script.train || !options.script.enabled());
+  if (!options.split.train) {
+    options.rounds.max = 1;
+    options.checkpoint = {};  // it would replace that of the training
+  }
   plan run;
   run.graph = std::make_shared<split_topology>(options.nodes, options.split.parts);
   auto& o = run.options = std::move(options);

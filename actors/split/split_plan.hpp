@@ -32,4 +32,8 @@ plan plan_split(swarm_options options, const plug_ins& own, const run_context& c
 plan plan_of_holders(const plan& swarm, const plug_ins& own, std::size_t pipeline,
                      std::size_t dimension);
 
+/// Whether a round hands a script's parameters back as they are, and they may lie in a plain file.
+/// Its host then need not hold them in memory.
+bool may_spill_parameters(const swarm_options& options);
+
 }  // namespace starling::actors

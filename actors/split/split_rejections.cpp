@@ -141,13 +141,11 @@ void reject_split_training(std::vector<incompatibility>& rows) {
         [](facts f) { return optimizers::storage_of(f.options.model).halves.has_value(); }},
        {"strategy.device", [](facts f) { return f.work.device != strategy::device::cpu; }}},
       "native stages compute in float32 on the processor");
-  exclude_from_split(rows,
-                     {{"script.ranks or script.train",
-                       [](facts f) {
-                         return f.options.script.enabled() &&
-                                (f.options.script.ranks > 1 || !f.options.script.train);
-                       }}},
-                     "each stage is one process, which trains");
+  exclude_from_split(
+      rows,
+      {{"script.ranks",
+        [](facts f) { return f.options.script.enabled() && f.options.script.ranks > 1; }}},
+      "each stage is one process");
   exclude_from_split(rows,
                      {{"data.kind other than text",
                        [](facts f) {
@@ -171,7 +169,8 @@ bool is_about_split(const incompatibility& row) {
 }
 
 void warn_with_split(std::vector<incompatibility>& rows) {
-  rows.push_back({{"split.blocks, split.compression"},
+  rows.push_back({{"split.blocks, split.compression, split.train, split.prompt, split.tokens, "
+                   "split.temperature"},
                   {"split.parts: 1", [](facts f) { return !f.options.split.enabled(); }},
                   "the model is not split"});
   rows.push_back({{"model.*, data.*, strategy.*"},

@@ -253,7 +253,15 @@ void stage::begin_pass(const stage_task& first) {
   plan_->live.gate->begun(first.round);
   peers_.forget_packets();
   of_->made.model->begin(first.round, first.evaluates, first.parameters);
+  terms.generates = generates_in(first);
+  if (terms.generates)
+    of_->made.model->begin_text({o.split.prompt, o.split.tokens, o.split.temperature, o.seed});
   pass_.emplace(std::move(terms), *of_->made.model);
+}
+
+bool stage::generates_in(const stage_task& task) const {
+  return of_->part == 0 && task.evaluates && task.round.value == plan_->last_round() &&
+         !plan_->options.split.prompt.empty();
 }
 
 /// The batches of an unsplit node with the pipeline's number. They follow from the round alone.
@@ -266,6 +274,7 @@ std::function<std::vector<std::uint32_t>()> stage::batches_for(const stage_task&
     std::iota(rows.begin(), rows.end(), 0U);
     return [rows]() mutable { return std::exchange(rows, {}); };
   }
+  if (!o.split.train) return [] { return std::vector<std::uint32_t>(); };
   if (!batches_) {
     batches_.emplace(of_->made.train, work_.batch,
                      messages::substream(o.seed, "batches", of_->pipeline));
@@ -306,6 +315,7 @@ void stage::end_task(effects& out) {
     return stop("a stage has restarted, and no other holder of its part has answered", out,
                 {{static_cast<std::uint32_t>(other_holder)}});
   }
+  if (is_complete && generates_in(done)) of_->on_text(of_->made.model->text());
   auto& report = done.closed;
   const bool saves = of_->own.split->store && plan_->checkpointed(done.round);
   if (saves) save_stage(*of_, {done.round, tag_}, done.parameters, report);

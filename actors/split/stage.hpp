@@ -35,6 +35,7 @@ class stage final : public program_member {
   void begin_from(messages::stage_checkpoint saved);
   [[nodiscard]] std::vector<messages::stage_checkpoint> usable_checkpoints() const;
   void begin_pass(const stage_task& first);
+  [[nodiscard]] bool generates_in(const stage_task& task) const;
   std::function<std::vector<std::uint32_t>()> batches_for(const stage_task& first);
   /// Ends the first task, with the result of its pass if there is one.
   void end_task(effects& out);

@@ -65,7 +65,8 @@ void save_stage(stage_context& of, stage_checkpoint as, const messages::tensor& 
   for (std::size_t i = 0, at = 0; i < units.size(); at += units[i++]) {
     store.write({of.pipeline, as, names[i]}, [&](optimizers::state& s) {
       exchange_size(s, units[i]);
-      s.write(std::as_bytes(parameters.values().subspan(at, units[i])));
+      of.made.model->visit(parameters, at, units[i],
+                           [&](auto piece) { s.write(std::as_bytes(piece)); });
       of.made.model->exchange(i, s);
     });
   }
@@ -79,9 +80,9 @@ member_report restore_stage(stage_context& of, stage_checkpoint from) {
   member_report saved;
   saved.round = from.round;
   // Another reset would load the model again, and allocate a second optimizer state.
-  saved.model = of.has_optimizer
-                    ? messages::tensor::uninitialised(std::reduce(units.begin(), units.end()))
-                    : of.made.model->reset();
+  if (!of.has_optimizer) saved.model = of.made.model->reset();
+  if (const auto size = std::reduce(units.begin(), units.end()); saved.model.size() != size)
+    saved.model = messages::tensor::uninitialised(size);
   for (std::size_t i = 0, at = 0; i < units.size(); at += units[i++]) {
     store.read({of.pipeline, from, names[i]}, [&](optimizers::state& s) {
       exchange_size(s, units[i]);
@@ -89,6 +90,7 @@ member_report restore_stage(stage_context& of, stage_checkpoint from) {
       of.made.model->exchange(i, s);
     });
   }
+  saved.model = of.made.model->keep(std::move(saved.model));
   store.read({of.pipeline, from, names.back()}, [&](auto& s) { exchange_node_state(s, saved); });
   return saved;
 }

@@ -18,6 +18,7 @@ struct stage_context {
   std::size_t activations = 0;  ///< Numbers for each example.
   plug_ins own{};               ///< Its `split` is never null.
   std::function<void(run_cause, const std::string&)> warn{};
+  std::function<void(std::string)> on_text{};
 
   std::uint64_t starts = 0;
   bool has_optimizer = false;  ///< Its model has been reset once.

@@ -13,6 +13,7 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/cli/flags/output_flags.hpp"
+#include "deploy/cli/flags/script_flags.hpp"
 #include "deploy/cli/help/command_groups.hpp"
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
@@ -73,7 +74,9 @@ int run_program(int count, char** arguments, const extensions& own) {
       "my.yaml`. Run `starling help COMMAND` for the options of a command.\n"
       "Exit status: 0 success, 1 the operation failed, 2 invalid command line or input file.");
   try {
-    app.parse(count, arguments);
+    const auto words =
+        deploy::with_script_arguments(app, {arguments + std::min(count, 1), arguments + count});
+    app.parse(std::vector(words.rbegin(), words.rend()));
   } catch (const CLI::ParseError& e) {
     if (e.get_exit_code() == static_cast<int>(CLI::ExitCodes::Success)) return app.exit(e);
     std::cerr << deploy::complaint_about(app, e);

@@ -137,6 +137,10 @@ bool has_emulated_delays(const swarm_options& o, swarm_use use) {
          o.rounds.has_default_deadline() && (o.emulates_delays() || use.own_links);
 }
 
+bool attaches_script(const swarm_options& o, swarm_use /*use*/) {
+  return o.script.enabled() && !o.split.enabled();
+}
+
 struct edition_entry {
   unsigned since;
   const char* path;
@@ -223,6 +227,10 @@ constexpr std::array edition_entries{
     edition_entry{2, "secure_aggregation.wide_statistics", "true", needs_wide_statistics,
                   "With secure aggregation between hosts, without privacy, if the model has batch "
                   "normalisation or may be the user's own"},
+    edition_entry{2, "script.wait_for_model", "true", attaches_script,
+                  "With a script, unless the model is split"},
+    edition_entry{2, "script.share_attached", "true", attaches_script,
+                  "With a script, unless the model is split"},
 };
 
 void assign_value(const key& one, const std::string& text, swarm_options& options) {

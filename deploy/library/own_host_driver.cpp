@@ -248,7 +248,8 @@ void bind_settings(const host_flags& flags, const actors::plan& run, actors::hos
   if (run.reinforcement)
     binding["the environment"] = run.environment_description + run.environment_keys;
   binding.insert(flags.fingerprints.begin(), flags.fingerprints.end());
-  if (run.options.script.enabled()) into.script_digest = digest_of_script(run.options.script.file);
+  if (run.options.script.enabled())
+    into.script_digest = digest_of_source(source_of(run.options.script));
   if (!flags.invitation.empty()) return;  // a guest takes the model as it finds it
   if (!flags.start_fingerprint.empty())
     binding["the model of --start-from"] = flags.start_fingerprint;

@@ -141,6 +141,7 @@ object dict_of(const run_result& r) {
   out.set("samples", r.samples);
   out.set("diagnosis", r.diagnosis);
   out.set("model_scope", r.model_scope);
+  if (!r.generated.empty()) out.set("generated", r.generated);
   out.set("warnings", r.warnings);
   if (r.agreed)
     out.set("result_record",

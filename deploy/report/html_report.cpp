@@ -26,6 +26,7 @@
 #include "deploy/report/search/best_point.hpp"
 #include "deploy/report/table_report.hpp"
 #include "deploy/report/tiles.hpp"
+#include "messages/text/printable.hpp"
 
 namespace starling::deploy {
 
@@ -108,6 +109,9 @@ std::string header(const report_input& input) {
   for (const auto& warning : input.result.warnings) {
     out += "<p class=\"detail\">Warning: " + escaped(printable(warning)) + "</p>";
   }
+  if (const auto& text = input.result.generated; !text.empty())
+    out += "<p>Generated:</p><pre style=\"white-space: pre-wrap\">" +
+           escaped(messages::printable_lines(text)) + "</pre>";
   if (const auto& scope = input.result.model_scope; !scope.empty())
     out += "<p>Saved: " + escaped(printable(scope)) + ".</p>";
   if (const auto& agreed = input.result.swarm_model)

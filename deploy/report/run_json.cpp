@@ -147,6 +147,8 @@ ordered summary_json(const run_result& result, std::string_view diagnosis) {
   }
   out["restarts"] = result.restarts;
   out["peak_rss_bytes"] = result.peak_rss_bytes;
+  if (result.script_peak_rss_bytes > 0) out["script_peak_rss_bytes"] = result.script_peak_rss_bytes;
+  if (!result.generated.empty()) out["generated"] = result.generated;
   out["model_hash"] = printable(result.model_hash);
   if (const auto& agreed = result.swarm_model) {
     out["swarm_model"] = {{"hash", printable(agreed->hash)},
@@ -328,6 +330,8 @@ void read_head(object_reader& in, run_result& out) {
   in.read("host", out.host);
   in.read("restarts", out.restarts);
   in.read("peak_rss_bytes", out.peak_rss_bytes);
+  in.read("script_peak_rss_bytes", out.script_peak_rss_bytes);
+  in.read("generated", out.generated);
   in.read("model_hash", out.model_hash);
   in.read("trace_hash", out.trace_hash);
   in.read("claims_checked", out.claims_checked);

@@ -18,6 +18,7 @@
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/search/best_point.hpp"
 #include "deploy/report/table_report.hpp"
+#include "messages/text/printable.hpp"
 
 namespace starling::deploy {
 
@@ -167,6 +168,12 @@ std::string privacy_lines(const privacy_summary& privacy) {
          (local.empty() ? "" : summary_line("not covered", local));
 }
 
+std::string peak_memory_text(const run_result& result) {
+  const auto scripts = result.script_peak_rss_bytes;
+  return byte_size(result.peak_rss_bytes) + " at peak" +
+         (scripts > 0 ? ", and " + byte_size(scripts) + " in the scripts" : "");
+}
+
 /// The last lines of a summary.
 std::string hash_lines(const run_result& result, bool particles) {
   std::string out;
@@ -174,6 +181,8 @@ std::string hash_lines(const run_result& result, bool particles) {
     out += summary_line("record", sites_text(*result.agreed));
     out += summary_line("run id", printable(result.run_id));
   }
+  if (!result.generated.empty())
+    out += "  generated\n" + messages::printable_lines(result.generated) + '\n';
   if (!result.model_scope.empty()) out += summary_line("saved", printable(result.model_scope));
   if (!result.model_hash.empty()) {
     out += summary_line(particles ? "point hash" : "model hash", printable(result.model_hash));
@@ -372,7 +381,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
   // Particles follow the best claim: that the others count for little says nothing about them.
   if (const auto who = kept_out(result); !particles && !who.empty()) line("excluded", who);
   if (result.restarts > 0) line("restarts", grouped(result.restarts));
-  if (result.peak_rss_bytes > 0) line("memory", byte_size(result.peak_rss_bytes) + " at peak");
+  if (result.peak_rss_bytes > 0) line("memory", peak_memory_text(result));
   return out + hash_lines(result, particles);
 }
 

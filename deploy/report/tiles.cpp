@@ -196,7 +196,11 @@ std::string tiles(const report_input& input) {
               number_of(accepted) + " accepted" +
                   (down_weighted > 0 ? ", " + number_of(down_weighted) + " down-weighted" : ""));
   out += tile("Restarts", grouped(r.restarts), "of crashed nodes");
-  out += tile("Memory", r.peak_rss_bytes == 0 ? "–" : bytes(r.peak_rss_bytes), "resident at peak");
+  out +=
+      tile("Memory", r.peak_rss_bytes == 0 ? "–" : bytes(r.peak_rss_bytes),
+           "resident at peak" + (r.script_peak_rss_bytes > 0
+                                     ? ", and " + bytes(r.script_peak_rss_bytes) + " in the scripts"
+                                     : ""));
   return out + "</div>" + hashes(input);
 }
 

@@ -6,32 +6,11 @@
 #include <vector>
 
 #include "messages/types/random.hpp"
+#include "optimizers/core/models/token_draw.hpp"
 #include "optimizers/inference/decoding/cached_decoder.hpp"
 #include "optimizers/networks/network.hpp"
 
 namespace starling::optimizers {
-
-namespace {
-
-/// One of them, each as often as its share to the power of 1 / temperature says.
-std::size_t draw(std::vector<float> shares, double temperature, messages::random_source& random) {
-  const auto largest = std::ranges::max_element(shares);
-  if (temperature == 0) return static_cast<std::size_t>(largest - shares.begin());
-  const auto most = static_cast<double>(*largest);
-  double all = 0;
-  for (float& share : shares) {
-    share = static_cast<float>(std::pow(static_cast<double>(share) / most, 1 / temperature));
-    all += static_cast<double>(share);
-  }
-  double left = random.uniform() * all;
-  for (std::size_t i = 0; i < shares.size(); ++i) {
-    left -= static_cast<double>(shares[i]);
-    if (left < 0) return i;
-  }
-  return static_cast<std::size_t>(largest - shares.begin());
-}
-
-}  // namespace
 
 messages::result<std::string, std::string> generate(const trained_model& model,
                                                     std::string_view prompt,
@@ -58,7 +37,7 @@ messages::result<std::string, std::string> generate(const trained_model& model,
   for (std::size_t count = 0; count < tokens_max && said.size() < bytes_max; ++count) {
     auto shares = decoder.next(tokens);
     shares.resize(vocabulary);  // a decoder may have words that its text had not
-    const auto next = draw(std::move(shares), how.temperature, random);
+    const auto next = draw_token(std::move(shares), how.temperature, random);
     if (model.words.end_of_text() == next) break;
     tokens.push_back(static_cast<float>(next));
     said += model.words.text_of(next);

@@ -6,6 +6,7 @@
 #include "messages/assertion.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/core/kernels/blas.hpp"
+#include "optimizers/split/growing_text.hpp"
 #include "optimizers/split/part_parameters.hpp"
 
 namespace starling::optimizers {
@@ -91,6 +92,7 @@ class native_stage final : public stage_model {
   }
 
   tensor forward(const micro_batch& which, const tensor& inputs) override {
+    const product_threads shared(o_.team);
     if (!o_.part.has_ends) return through_blocks(which, inputs);
     read_rows(which);
     auto out = activations_for(which);
@@ -100,11 +102,13 @@ class native_stage final : public stage_model {
   }
 
   loss_and_gradient loss(const micro_batch& which, const tensor& inputs) override {
+    const product_threads shared(o_.team);
     const auto hidden = through_blocks(which, inputs);
     const arena::scope until_return(scratch_);
     const auto s = step_of(model_.output, which, hidden.values().data(),
                            scratch_.take(which.examples * model_.output.kept()));
     float* const last = model_.output.forward(s);
+    if (which.generates) return extend_text(last);
     const dense_shape shape{which.examples * model_.length, model_.width, model_.vocabulary};
     const auto size = shape.examples * model_.vocabulary;
     const std::span logits(model_.is_tied ? scratch_.take(size) : last, size);
@@ -131,6 +135,7 @@ class native_stage final : public stage_model {
   }
 
   tensor backward(const micro_batch& which, const tensor& gradient) override {
+    const product_threads shared(o_.team);
     if (!o_.part.has_ends) return back_through_blocks(which, gradient);
     read_rows(which);
     const arena::scope until_return(scratch_);
@@ -150,12 +155,19 @@ class native_stage final : public stage_model {
   void step(float factor) override {
     if (values_.values().data() == adopted_.values().data()) spare_.clear();  // room for their copy
     const auto values = values_.mutate();
-    for (auto& one : pieces_) {
-      const auto gradient = gradient_.mutate().subspan(one.in_part, one.size);
-      one.rule->step(known_gradient(gradient, factor), values.subspan(one.in_part, one.size),
-                     adopted_.values().subspan(one.in_trained, one.size), {});
-      std::ranges::fill(gradient, 0.0F);
-    }
+    const auto gradients = gradient_.mutate();
+    const auto threads = o_.team.threads;
+    const auto step_share = [&](std::size_t share) {
+      for (auto i = share * pieces_.size() / threads; i < (share + 1) * pieces_.size() / threads;
+           ++i) {
+        const auto& one = pieces_[i];
+        const auto gradient = gradients.subspan(one.in_part, one.size);
+        one.rule->step(known_gradient(gradient, factor), values.subspan(one.in_part, one.size),
+                       adopted_.values().subspan(one.in_trained, one.size), {});
+        std::ranges::fill(gradient, 0.0F);
+      }
+    };
+    threads > 1 ? o_.team.each(threads, step_share) : step_share(0);
   }
 
   tensor end() override {
@@ -165,6 +177,14 @@ class native_stage final : public stage_model {
     scratch_ = {};
     return take_trained();
   }
+
+  void begin_text(const text_request& request) override {
+    const auto& of = *o_.train.data;
+    text_.emplace(request, of.tokenizer ? byte_pairs::of(of.tokenizer) : byte_pairs(of.token_pairs),
+                  model_.length);
+  }
+  [[nodiscard]] bool needs_token() const override { return text_ && !text_->is_complete(); }
+  std::string text() override { return text_ ? text_->text() : ""; }
 
   [[nodiscard]] std::vector<std::size_t> units() const override {
     std::vector<std::size_t> sizes(o_.part.blocks + (o_.part.has_ends ? 1 : 0));
@@ -231,7 +251,25 @@ class native_stage final : public stage_model {
             .seed = which.seed};
   }
 
+  /// `last`: what the last layer has made of the text's row.
+  loss_and_gradient extend_text(const float* last) {
+    const auto at = text_.value().position();
+    std::vector<float> logits(model_.vocabulary);
+    if (model_.is_tied) {
+      add_layer_outputs({1, model_.width, model_.vocabulary}, last + at * model_.width,
+                        values_.values().data() + place_of(model_.embedding), logits.data());
+    } else {
+      std::copy_n(last + at * logits.size(), logits.size(), logits.begin());
+    }
+    text_.value().extend(logits);
+    return {};
+  }
+
   void read_rows(const micro_batch& which) {
+    if (which.generates) {
+      tokens_ = text_.value().row();
+      return;
+    }
     const dataset& from = evaluates_ ? *o_.held_out : *o_.train.data;
     tokens_.clear();
     targets_.clear();
@@ -299,6 +337,7 @@ class native_stage final : public stage_model {
   std::vector<tensor> spare_;
   arena scratch_;
   std::vector<float> tokens_, targets_;
+  std::optional<growing_text> text_;
 };
 
 }  // namespace

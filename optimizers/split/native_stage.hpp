@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/kernels/product_threads.hpp"
 #include "optimizers/options.hpp"
 #include "optimizers/split/decoder_blocks.hpp"
 #include "optimizers/split/placement.hpp"
@@ -21,6 +22,7 @@ struct native_stage_options {
   bool for_timing = false;  ///< Begins with constants instead.
   shard train{};            ///< Only at stage 0, as `held_out`.
   std::shared_ptr<const dataset> held_out{};
+  thread_team team{};
 };
 
 /// Loads the part's parameters, and no others. Throws: std::runtime_error for a bad `start`.

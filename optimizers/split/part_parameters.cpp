@@ -83,7 +83,7 @@ messages::tensor part_parameters::load(const native_stage_options& from) const {
     });
     return out;
   }
-  const stored_model stored({from.start});
+  const auto stored = stored_model::of_present_parts(from.start);
   const auto known = std::ranges::count_if(
       from.model->whole->layout(), [&](const auto& block) { return stored.has(block.name); });
   if (known != std::ssize(stored.layout()))

@@ -1,8 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "messages/types/time.hpp"
@@ -24,8 +26,17 @@ struct micro_batch {
   std::size_t examples = 0;
   std::uint64_t seed = 0;  ///< For dropout; 0 while evaluating.
   // Only at stage 0.
-  std::span<const std::uint32_t> rows{};  ///< Among its training or held-out examples.
-  float share = 1;                        ///< Of the step's examples.
+  std::span<const std::uint32_t> rows{};       ///< Among its training or held-out examples.
+  float share = 1;                             ///< Of the step's examples.
+  std::span<const std::uint32_t> step_rows{};  ///< All of its step, in training.
+  bool generates = false;  ///< Its one example is the text so far, and `loss` adds a token to that.
+};
+
+struct text_request {
+  std::string prompt;
+  std::size_t tokens = 1;  ///< At most.
+  double temperature = 1;
+  std::uint64_t seed = 0;
 };
 
 /// The computations of one stage, with its optimizer. Activations and their gradients have the
@@ -34,7 +45,8 @@ class stage_model {
  public:
   struct loss_and_gradient {
     evaluation figures;
-    messages::tensor gradient;  ///< Empty while evaluating.
+    messages::tensor gradient;       ///< Empty while evaluating.
+    std::optional<double> weight{};  ///< Of the figures, such as the targets; none: the examples.
   };
 
   virtual ~stage_model() = default;
@@ -58,6 +70,25 @@ class stage_model {
   virtual void step(float factor) = 0;
   /// Ends a pass, also one that is given up. After training, returns the parameters.
   virtual messages::tensor end() = 0;
+
+  /// Only at stage 0, in an evaluation. It goes on until the text is complete.
+  virtual void begin_text(const text_request& /*request*/) {}
+  [[nodiscard]] virtual bool needs_token() const { return false; }
+  /// With the prompt.
+  virtual std::string text() { return {}; }
+
+  // A stage may keep its parameters outside this process's memory. What its other calls take and
+  // return as parameters is then one number, which stands for them.
+
+  /// Passes on so many of them, in pieces.
+  virtual void visit(const messages::tensor& trained, std::size_t first, std::size_t count,
+                     const std::function<void(std::span<const float>)>& use) const {
+    use(trained.values().subspan(first, count));
+  }
+  /// Returns what stands for these values.
+  virtual messages::tensor keep(messages::tensor values) { return values; }
+  /// Nobody will ask for those of earlier rounds. Any thread may call it.
+  virtual void forget_before(messages::round_number /*round*/) {}
 
   /// How many parameters each unit trains: its blocks in order, and then the ends.
   [[nodiscard]] virtual std::vector<std::size_t> units() const = 0;

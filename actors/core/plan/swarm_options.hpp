@@ -362,8 +362,16 @@ struct script_options {
   bool train = true;
   bool steps_given =
       false;  ///< The swarm file sets `strategy.local_steps`, if only to its default.
+  /// `file` is run as this module, such as "project.train". Without `file`, it is looked for in the
+  /// working directory.
+  std::string module{};
+  std::vector<std::string> arguments{};
+  std::filesystem::path output{};  ///< Has the nodes' own folders. Empty: the working directory.
+  bool divide_gpus = true;
+  bool wait_for_model = false;
+  bool share_attached = false;
 
-  [[nodiscard]] bool enabled() const { return !file.empty(); }
+  [[nodiscard]] bool enabled() const { return !file.empty() || !module.empty(); }
 };
 
 /// A model that is split over several nodes; see docs/guides/split.md.
@@ -372,6 +380,10 @@ struct split_options {
   /// The blocks of each part; none: chosen by the hosts' speed and memory.
   std::optional<std::vector<std::size_t>> blocks{};
   std::string compression = "none";  ///< Of activations and their gradients.
+  bool train = true;                 ///< False: one round, which only evaluates.
+  std::string prompt{};              ///< Continued after the last round; empty: nothing is.
+  std::size_t tokens = 64;           ///< That are generated at most.
+  double temperature = 1;
 
   [[nodiscard]] bool enabled() const { return parts > 1; }
 };

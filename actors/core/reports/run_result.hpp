@@ -345,6 +345,9 @@ struct run_result {
   summed_arrays sums{};                            ///< Of `sites`.
   std::vector<stage_summary> stages{};             ///< Of a split model: those in this process.
   std::shared_ptr<const search_outcome> search{};  ///< Null unless it was a shared search.
+  std::uint64_t script_peak_rss_bytes =
+      0;                    ///< The sum over this process's scripts and their ranks.
+  std::string generated{};  ///< `split.prompt` and what follows it.
 
   void warn(run_cause cause, std::string text) {
     warnings.push_back(attributed(causes, {cause}, std::move(text)));

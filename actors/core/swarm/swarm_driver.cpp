@@ -29,6 +29,7 @@
 #include "actors/core/swarm/virtual_run_driver.hpp"
 #include "actors/core/swarm/wiring_driver.hpp"
 #include "actors/core/task/member_figures.hpp"
+#include "actors/system/process_memory_driver.hpp"
 #include "optimizers/core/kernels/blas_threads_driver.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
 
@@ -39,6 +40,7 @@ namespace {
 using std::chrono::steady_clock;
 
 std::uint64_t peak_rss_bytes() {
+  if (const auto own = peak_resident_bytes("self"); own > 0) return own;
   rusage usage{};
   getrusage(RUSAGE_SELF, &usage);
   return static_cast<std::uint64_t>(usage.ru_maxrss) * 1024;

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "actors/core/reports/run_event.hpp"
+#include "actors/system/process_memory_driver.hpp"
 
 namespace starling::actors {
 
@@ -97,6 +98,19 @@ void script_group::fail(const script_failure& why) {
   cancelled_ = true;
 }
 
+void script_group::claim(const std::string& script, const std::string& key,
+                         const std::string& text) {
+  constexpr std::size_t claims_max = 65'536;
+  constexpr std::size_t key_max = 4'096;
+  {
+    const std::scoped_lock lock(mutex_);
+    if (claims_.size() == claims_max || key.size() > key_max ||
+        claims_.try_emplace(key, script).first->second == script)
+      return;
+  }
+  on_warning(text);
+}
+
 bool script_group::is_cancelled() const {
   const auto* flag = interrupt.load();
   return cancelled_ || (flag != nullptr && *flag);
@@ -109,15 +123,18 @@ std::optional<script_failure> script_group::failure() const {
 
 script_process::script_process(const script_options& how, nlohmann::json place, std::size_t threads,
                                std::shared_ptr<script_group> group)
-    : name_(how.file.filename().string() + " of node " + place.at("number").dump()),
+    : name_((how.module.empty() ? how.file.filename().string() : how.module) + " of node " +
+            place.at("number").dump()),
       python_(interpreter_of(how)),
-      group_(std::move(group)) {
+      group_(std::move(group)),
+      ranks_(how.ranks) {
   constexpr std::size_t line_max = 16 << 20;  // a layout names every tensor
   place["socket"] = listen_for_script(listener_);
   std::vector<std::string> words{
       "env",
       "_STARLING_NODE=" + place.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
       "OMP_NUM_THREADS=" + std::to_string(threads), "PYTHONUNBUFFERED=1", python_};
+  if (place.contains("gpus")) words.insert(words.begin() + 1, place.at("gpus").get<std::string>());
   const auto removed = without_rank_variables();
   words.insert(words.begin() + 1, removed.begin(), removed.end());
   if (how.ranks > 1) {
@@ -157,6 +174,28 @@ script_process::answer script_process::ask(const nlohmann::json& question,
 script_process::answer script_process::try_to_ask(const nlohmann::json& question,
                                                   std::span<const std::byte> payload,
                                                   optimizers::private_steps* steps) {
+  return converse(question, payload, steps);
+}
+
+void script_process::ask_ahead(const nlohmann::json& question,
+                               std::span<const std::byte> payload) try {
+  converse(question, payload, std::nullopt);
+} catch (const script_crash& crash) {
+  give_up(crash);
+}
+
+std::uint64_t script_process::peak_bytes() const {
+  const auto first = std::to_string(first_rank_.load());
+  std::uint64_t all = 0;
+  for (const auto& rank :
+       ranks_ > 1 ? children_of_process(parent_of_process(first)) : std::vector{first})
+    all += peak_resident_bytes(rank);
+  return all;
+}
+
+script_process::answer script_process::converse(const nlohmann::json& question,
+                                                std::span<const std::byte> payload,
+                                                std::optional<optimizers::private_steps*> steps) {
   const std::scoped_lock lock(mutex_);
   if (failure_) throw script_failure(*failure_);
   if (group_->is_cancelled()) throw no_answer(no_answer::reason::cancelled, "the run has ended");
@@ -164,8 +203,8 @@ script_process::answer script_process::try_to_ask(const nlohmann::json& question
     try {
       if (first_rank_ == 0) first_rank_ = link_->accept(listener_);
       listener_.close();
-      link_->send(question, payload);
-      return await_answer(steps);
+      if (!std::exchange(has_asked_ahead_, !steps)) link_->send(question, payload);
+      return steps ? await_answer(*steps) : answer();
     } catch (const no_answer& silence) {
       if (silence.why == no_answer::reason::cancelled) throw;
       throw_failure(silence);
@@ -193,13 +232,16 @@ script_process::answer script_process::await_answer(optimizers::private_steps* s
     if (what.empty()) return got;
     if (what == "fail") {
       std::cerr << link_->read_log({}) << std::flush;
-      const script_failure why({run_cause_named(said.value("cause", ""))},
-                               name_ + ' ' + said.value("text", ""));
+      const script_failure why(
+          {run_cause_named(said.value("cause", "")), said.value("subject", "")},
+          name_ + ' ' + said.value("text", ""));
       if (said.value("crashed", false)) throw script_crash(why, name_ + " has crashed");
       throw script_failure(why);
     }
     if (what == "warn") {
       group_->on_warning(said.value("text", ""));
+    } else if (what == "claim") {
+      group_->claim(name_, said.value("key", ""), said.value("text", ""));
     } else if (steps != nullptr && (what == "sample" || what == "add_noise")) {
       serve_private_step(got, *steps);
     } else if (what != "wait") {

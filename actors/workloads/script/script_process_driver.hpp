@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <mutex>
 #include <optional>
 
@@ -32,6 +33,8 @@ class script_group {
 
   /// Only the first counts. The calls of all scripts then give up.
   void fail(const script_failure& why);
+  /// Warns with `text` if another script has claimed `key` before.
+  void claim(const std::string& script, const std::string& key, const std::string& text);
   void cancel() { cancelled_ = true; }
   [[nodiscard]] bool is_cancelled() const;
   [[nodiscard]] std::optional<script_failure> failure() const;
@@ -40,6 +43,7 @@ class script_group {
   std::atomic<bool> cancelled_ = false;
   mutable std::mutex mutex_;
   std::optional<script_failure> failure_;
+  std::map<std::string, std::string> claims_;
 };
 
 /// One process of a node's script, from its start to its end; see docs/protocols/scripts.md. No
@@ -66,6 +70,10 @@ class script_process {
   /// As `ask`, but a `script_crash` does not end the run.
   answer try_to_ask(const nlohmann::json& question, std::span<const std::byte> payload = {},
                     optimizers::private_steps* steps = nullptr);
+  /// Sends the question of the next `ask` already, so that several scripts can work on theirs.
+  void ask_ahead(const nlohmann::json& question, std::span<const std::byte> payload);
+  /// Of its ranks, without their child processes.
+  [[nodiscard]] std::uint64_t peak_bytes() const;
   /// Ends the run with this crash.
   [[noreturn]] void give_up(const script_crash& crash);
   /// Ends all its processes, and waits for them.
@@ -76,6 +84,9 @@ class script_process {
   [[noreturn]] void refuse(const std::string& expected);
 
  private:
+  /// Without `steps`, it does not wait for the answer.
+  answer converse(const nlohmann::json& question, std::span<const std::byte> payload,
+                  std::optional<optimizers::private_steps*> steps);
   answer await_answer(optimizers::private_steps* steps);
   void serve_private_step(const answer& request, optimizers::private_steps& steps);
   [[noreturn]] void throw_failure(const no_answer& silence);
@@ -88,7 +99,9 @@ class script_process {
   std::shared_ptr<script_group> group_;
   descriptor listener_;
   std::optional<process_link> link_;
-  pid_t first_rank_ = 0;  ///< 0: it has not connected.
+  std::size_t ranks_;
+  std::atomic<pid_t> first_rank_ = 0;  ///< 0: it has not connected.
+  bool has_asked_ahead_ = false;
   bool is_killed_ = false;
   std::mutex mutex_;
   std::optional<script_failure> failure_;

@@ -4,6 +4,7 @@
 #include "deploy/cli/federation/federation_commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
+#include "deploy/cli/flags/script_flags.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/report/figures/text_table.hpp"
 #include "deploy/server/federation/plan/views.hpp"
@@ -16,7 +17,7 @@ namespace starling::deploy::federation {
 namespace {
 
 struct researcher_arguments : submission {
-  std::string folder, dataset, report, run, where;
+  std::string folder, dataset, report, run, where, script_arguments;
   names runs;
   std::size_t hours = 24;
   bool waits = false, signs_only = false, as_json = false;
@@ -60,6 +61,7 @@ void submit_runs(const researcher_arguments& a) {
   researcher self(a.folder);
   submission what = a;
   if (!a.dataset.empty()) what.sets.push_back("data.name=" + a.dataset);
+  if (!a.script_arguments.empty()) what.sets.push_back("script.arguments=" + a.script_arguments);
   if (!a.where.empty()) what.sets.push_back("data.where=" + as_text(a.where));
   if (a.signs_only) return print(as_text(self.sign(what)) + '\n');
   require(!fs::exists(a.report) || fs::is_empty(a.report),
@@ -88,6 +90,7 @@ void add_source_options(subcommand<researcher_arguments>& submit) {
                 "or a model, its folder or its run to evaluate at each site");
   submit.option("--script", &arguments::script,
                 "Train with this Python script, which calls `starling.attach`", "FILE");
+  add_launch_flags(submit.app, submit.arguments->module, submit.arguments->script_arguments);
   submit.option(
       "--code", &arguments::code,
       "The folder of the script and all that it imports, or of a `client.py` or Flower app", "DIR");

@@ -67,6 +67,7 @@ void print_unit(const std::string& role, const unit_arguments& a) {
     service.listen = read_file(self.folder / "listen");
   if (!is_hub) keep_shell_environment(self);
   service.isolates_code = !is_hub && read_site_file(self).policy.isolation.value_or(false);
+  service.runs_code = !is_hub && read_site_file(self).allows_code();
   struct stat owner {};
   ::stat(self.folder.c_str(), &owner);
   if (a.image.empty())

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <span>
 
 #include <nlohmann/json.hpp>
 
 #include "deploy/config/document.hpp"
+#include "deploy/config/script_source.hpp"
 #include "optimizers/core/data/member_paths.hpp"
 
 namespace starling::deploy {
@@ -64,7 +66,8 @@ std::string add_rehearsal(const std::string& given, const node& document, overri
     return "'" + folder + "' is not a folder with a file or a folder for each site";
   add_default("swarm.nodes", std::to_string(sites.size()));
   add_default("topology.kind", "star");
-  const bool has_script = value_of("script.file") || !value_of("script").value_or("").empty();
+  const bool has_script = value_of("script.file") || value_of("script.module") ||
+                          !value_of("script").value_or("").empty();
   if (has_script) all.push_back({"script.data", list_text(sites), "--data"});
   // Otherwise `data` stays as it is, because the script's checkpoints record it.
   constexpr std::array table_keys{
@@ -78,7 +81,60 @@ std::string add_rehearsal(const std::string& given, const node& document, overri
   return {};
 }
 
+/// In `run -- FILE`, the word after `--` is still the swarm file.
+bool names_file(const CLI::App& command, std::span<const std::string> words) {
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (words[i] == standard_input || !words[i].starts_with('-')) return true;
+    const auto* option = command.get_option_no_throw(words[i]);
+    if (option != nullptr && option->get_items_expected_min() > 0) ++i;
+  }
+  return false;
+}
+
 }  // namespace
+
+std::vector<std::string> with_script_arguments(const CLI::App& program,
+                                               std::vector<std::string> words) {
+  const auto* command = &program;
+  auto first = words.begin();
+  for (; first != words.end(); ++first) {
+    const auto below =
+        command->get_subcommands([&](const CLI::App* one) { return one->get_name() == *first; });
+    if (below.empty()) break;
+    command = below.front();
+  }
+  const auto separator = std::find(first, words.end(), "--");
+  if (separator == words.end() || command->get_option_no_throw("--arguments") == nullptr ||
+      !names_file(*command, {first, separator}))
+    return words;
+  const std::vector arguments(separator + 1, words.end());
+  words.erase(separator, words.end());
+  if (arguments.empty()) return words;
+  try {
+    words.push_back("--arguments=" + nlohmann::json(arguments).dump());
+  } catch (const nlohmann::json::type_error&) {
+    throw CLI::ValidationError("--", "an argument of the script is not UTF-8");
+  }
+  return words;
+}
+
+void add_launch_flags(CLI::App& command, std::string& module, std::string& arguments) {
+  command
+      .add_option("-m,--module", module,
+                  "Instead of `--script`: run this module, as `python -m` does")
+      ->type_name("NAME")
+      ->excludes("--script")
+      ->check([](const std::string& name) {
+        return is_module_name(name)
+                   ? ""
+                   : "it is not a module (accepted: a name such as project.train, without .py)";
+      });
+  command
+      .add_option("--arguments", arguments,
+                  "The script's arguments as a list; or end the command with `-- ARGUMENTS`. "
+                  "`{data}` and `{output}` stand for the node's data and its own folder")
+      ->type_name("LIST");
+}
 
 void add_script_flags(CLI::App& command, script_flags& into) {
   command
@@ -86,6 +142,7 @@ void add_script_flags(CLI::App& command, script_flags& into) {
                   "Train with this Python script, which calls `starling.attach`. It runs once for "
                   "each node")
       ->type_name("FILE");
+  add_launch_flags(command, into.module, into.arguments);
   command.add_option("--config", into.config, "A number, boolean or text for the script")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
@@ -114,6 +171,12 @@ messages::result<override_list, config_error> with_script_flags(const script_fla
                                                                 const std::string& swarm_file,
                                                                 override_list overrides) {
   if (!flags.file.empty()) overrides.push_back({"script.file", flags.file, "--script"});
+  if (!flags.module.empty()) {
+    overrides.push_back({"script.file", file_of_module({}, flags.module), "--module"});
+    overrides.push_back({"script.module", flags.module, "--module"});
+  }
+  if (!flags.arguments.empty())
+    overrides.push_back({"script.arguments", flags.arguments, "--arguments"});
   if (!flags.ranks.empty()) overrides.push_back({"script.ranks", flags.ranks, "--ranks"});
   if (flags.config.empty() && flags.rehearsal.empty()) return overrides;
   const auto wrong = [](const char* flag, std::string why) {

@@ -129,7 +129,9 @@ int up(const up_arguments& a) {
       std::cerr << "hint: a swarm file needs --on slurm or --on kubernetes\n";
     return status;
   }
-  const auto file = with_code(*std::move(listed), {a.cluster.script.file, a.cluster.includes});
+  const auto file =
+      with_code(*std::move(listed), {a.cluster.script.file, a.cluster.includes,
+                                     a.cluster.script.module, a.cluster.script.arguments});
   if (!file) return refuse(file.error());
   if (const auto why = why_impossible(*file); !why.empty()) return refuse(a.file + ": " + why);
   if (!a.services.empty()) return write_services(a, *file);

@@ -130,8 +130,10 @@ described_run describe_run(const std::string& file, const fs::path& report,
        !flags.kubernetes.pod_template.empty(), !flags.command.empty()}));
   if (swarm.script.empty() && swarm.command.empty() && !flags.includes.empty())
     throw wrong_request("--include needs a script, or objective.command on Kubernetes");
-  auto code = swarm.script.empty() ? read_command_files(file, swarm.command, flags.includes)
-                                   : read_code(swarm.script, flags.includes);
+  auto code =
+      swarm.script.empty()
+          ? read_command_files(file, swarm.command, flags.includes)
+          : read_source(source_of(swarm.script, swarm.options.script.module), flags.includes);
   if (!code) throw wrong_request(code.error());
   auto inputs = inputs_of(swarm.options);
   inputs.push_back({"the swarm file", file});

@@ -337,6 +337,7 @@ void add_provision(CLI::App& program, int& status) {
                    "Train with this Python script. Each host gets it, and what it imports from its "
                    "folder. Default: `script.file`, if it is beside the swarm file")
       ->type_name("FILE");
+  add_launch_flags(*command, a->code.module, a->code.arguments);
   add_include_flag(*command, a->code.includes);
   command->add_flag("--archive", a->archive,
                     "Also write each host's folder as a `.tar.gz` archive");

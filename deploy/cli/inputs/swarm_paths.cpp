@@ -199,6 +199,7 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"radio.mqtt.password_file", secret},
       {"script.data", required},
       {"script.file", required},
+      {"script.output", not_read},
       {"strategy.command", if_present},
       {"strategy.episodes", required},
       {"topology.file", required}};

@@ -20,7 +20,19 @@ std::vector<key> split_keys() {
                [](auto& o) { return &o.split.blocks; }),
       make_key(head("split.compression", hold::all_hosts), text(64, false),
                "How activations and their gradients travel: `none`, `fp16` or `int8:128`.",
-               [](auto& o) { return &o.split.compression; })};
+               [](auto& o) { return &o.split.compression; }),
+      make_key(
+          head("split.train", hold::all_hosts), flag(),
+          "False: the run is one round that evaluates the starting model, and saves no checkpoint.",
+          [](auto& o) { return &o.split.train; }),
+      make_key(head("split.prompt", hold::free), text(65'536, true),
+               "A text that the model continues after the last round. Only stage 0 needs it.",
+               [](auto& o) { return &o.split.prompt; }),
+      make_key(head("split.tokens", hold::free), whole<std::size_t>(1, 100'000),
+               "The most tokens that follow the prompt.", [](auto& o) { return &o.split.tokens; }),
+      make_key(head("split.temperature", hold::free), real<double>({0, 100}),
+               "For drawing those tokens. With 0, the most likely one is always chosen.",
+               [](auto& o) { return &o.split.temperature; })};
 }
 
 }  // namespace starling::deploy

@@ -9,6 +9,7 @@
 #include "deploy/cli/inputs/swarm_paths.hpp"
 #include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
+#include "deploy/config/script_source.hpp"
 #include "deploy/fleet/provision/host_faults.hpp"
 #include "deploy/library/earlier/replaced_inputs.hpp"
 
@@ -28,7 +29,7 @@ std::string stated_text(const swarm_file& file) {
   for (const key& one : keys()) {
     auto value = file.positions.contains(one.path) ? one.write(file.options) : std::nullopt;
     if (value && one.path == "script.file")
-      value = deploy::quoted(file.options.script.file.filename().string());
+      value = deploy::quoted(source_of(file.options.script).name);
     if (value && one.section == "hosts") hosts += "  " + one.name + ": " + *value + '\n';
     if (value && one.section != "hosts") text += one.path + ": " + *value + '\n';
   }
@@ -88,7 +89,8 @@ class swarm_adapter {
     set_defaults();
 
     cluster_swarm made{stated_text(file_), {}, script, std::move(warnings_)};
-    auto read = read_swarm_text(made.text, file_.name, script.parent_path());
+    auto read = read_swarm_text(made.text, file_.name,
+                                script.empty() ? script : source_of(options_.script).folder);
     if (!read) {
       const auto& error = read.error();
       return messages::failure{error_at(file_, error.key, error.message, error.accepted)};
@@ -246,8 +248,8 @@ class swarm_adapter {
     });
     for (const auto& [name, path] : inputs_of(readers)) {
       if (path.empty() || find_key(name) == nullptr || !states(name.c_str()) ||
-          name == "script.file" || name == "checkpoint.path" || name == "strategy.command" ||
-          name == "objective.command")
+          name == "script.file" || name == "script.output" || name == "checkpoint.path" ||
+          name == "strategy.command" || name == "objective.command")
         continue;
       if (auto why = why_unusable(name, path); !why.empty()) return error_at(file_, name, why);
     }

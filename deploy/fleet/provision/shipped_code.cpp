@@ -78,12 +78,61 @@ messages::result<std::vector<archived_file>, std::string> read_files(
   return files;
 }
 
+/// Adds a key to the swarm file that the hosts get. Returns what is wrong, or nothing.
+std::string add_key(fleet& f, const std::string& flag, const std::string& key,
+                    const std::string& value) {
+  f.swarm_text += (f.swarm_text.ends_with('\n') ? "" : "\n") + key + ": " + value + '\n';
+  auto again =
+      read_swarm_text(f.swarm_text, f.swarm_path.string(), absolute(f.swarm_path).parent_path());
+  if (!again) return flag + ": set " + key + " in the file: " + to_string(again.error());
+  f.swarm = std::move(again->options);
+  return {};
+}
+
+messages::result<fleet, std::string> with_script(fleet f, const code_choice& chosen) {
+  const auto named = f.swarm.script.file;
+  const bool is_chosen = !chosen.script.empty() || !chosen.module.empty();
+  const auto source = is_chosen       ? source_of(chosen.script, chosen.module)
+                      : named.empty() ? script_source()
+                                      : source_of(f.swarm.script);
+  const auto script = source.file();
+  const auto below =
+      script.empty() ? script : path_below(f.swarm_path, named.empty() ? script : named);
+  std::error_code missing;
+  if (!is_chosen && (named.empty() || below.empty() || !exists(named, missing))) {
+    if (chosen.includes.empty()) return f;
+    return messages::failure{"--include needs --script, or a script.file beside the swarm file"};
+  }
+  if (!named.empty() && (below.empty() || !equivalent(named, script, missing))) {
+    return messages::failure{"--script: " + f.swarm_path.string() + " names " + named.string() +
+                             " in script.file; remove that key or this flag"};
+  }
+  auto prefix = below;
+  for ([[maybe_unused]] const auto& part : source.name) prefix = prefix.parent_path();
+  auto code = read_source(source, chosen.includes, prefix);
+  if (!code) return messages::failure{code.error()};
+  f.code = *std::move(code);
+  auto why = named.empty()
+                 ? add_key(f, "--script", "script.file", deploy::quoted(prefix / source.name))
+                 : "";
+  if (why.empty() && !chosen.module.empty() && chosen.module != f.swarm.script.module)
+    why = add_key(f, "--module", "script.module", deploy::quoted(chosen.module));
+  if (!why.empty()) return messages::failure{why};
+  return f;
+}
+
 }  // namespace
 
 messages::result<std::vector<archived_file>, std::string> read_code(
     const fs::path& script, const std::vector<std::string>& includes, const fs::path& prefix) {
-  if (const auto source = read_whole(script); !source) return messages::failure{source.error()};
-  return read_files(script, code_of_script(script), includes, prefix);
+  return read_source(source_of(script), includes, prefix);
+}
+
+messages::result<std::vector<archived_file>, std::string> read_source(
+    const script_source& script, const std::vector<std::string>& includes, const fs::path& prefix) {
+  if (const auto text = read_whole(script.file()); !text && !script.is_installed())
+    return messages::failure{text.error()};
+  return read_files(script.folder / *script.name.begin(), code_of_source(script), includes, prefix);
 }
 
 messages::result<std::vector<archived_file>, std::string> read_command_files(
@@ -102,39 +151,22 @@ messages::result<std::vector<archived_file>, std::string> read_command_files(
 
 messages::result<fleet, std::string> with_code(fleet f, const code_choice& chosen) {
   if (const auto* program = std::get_if<objective::process>(&f.swarm.objective)) {
-    if (!chosen.script.empty())
+    if (!chosen.script.empty() || !chosen.module.empty() || !chosen.arguments.empty())
       return messages::failure{"--script: the swarm file names a program in objective.command"};
     auto files = read_command_files(f.swarm_path, program->command, chosen.includes);
     if (!files) return messages::failure{files.error()};
     f.code = *std::move(files);
     return f;
   }
-  const auto named = f.swarm.script.file;
-  const fs::path script = chosen.script.empty() ? named : fs::path(chosen.script);
-  const auto below =
-      script.empty() ? script : path_below(f.swarm_path, named.empty() ? script : named);
-  std::error_code missing;
-  if (chosen.script.empty() && (named.empty() || below.empty() || !exists(named, missing))) {
-    if (chosen.includes.empty()) return f;
-    return messages::failure{"--include needs --script, or a script.file beside the swarm file"};
+  if (!chosen.arguments.empty()) {
+    if (auto why = add_key(f, "--arguments", "script.arguments", chosen.arguments); !why.empty())
+      return messages::failure{why};
   }
-  if (!named.empty() && (below.empty() || !equivalent(named, script, missing))) {
-    return messages::failure{"--script: " + f.swarm_path.string() + " names " + named.string() +
-                             " in script.file; remove that key or this flag"};
+  try {
+    return with_script(std::move(f), chosen);
+  } catch (const std::invalid_argument& why) {
+    return messages::failure{std::string(why.what())};
   }
-  auto code = read_code(script, chosen.includes, below.parent_path());
-  if (!code) return messages::failure{code.error()};
-  f.code = *std::move(code);
-  if (!named.empty()) return f;
-  const auto there = below.empty() ? script.filename() : below;
-  f.swarm_text += (f.swarm_text.ends_with('\n') ? "script.file: " : "\nscript.file: ") +
-                  deploy::quoted(there.string()) + '\n';
-  auto again =
-      read_swarm_text(f.swarm_text, f.swarm_path.string(), absolute(f.swarm_path).parent_path());
-  if (!again)
-    return messages::failure{"--script: set script.file in the file: " + to_string(again.error())};
-  f.swarm = std::move(again->options);
-  return f;
 }
 
 }  // namespace starling::deploy

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "deploy/config/script_source.hpp"
 #include "deploy/fleet/fleet_file.hpp"
 #include "messages/types/result.hpp"
 
@@ -13,6 +14,8 @@ namespace starling::deploy {
 struct code_choice {
   std::string script{};
   std::vector<std::string> includes{};  ///< Files and folders in the script's folder.
+  std::string module{};
+  std::string arguments{};  ///< A list, as in a swarm file.
 };
 
 /// A script, what it imports from its folder, and `includes`. Names begin with `prefix`, and go on
@@ -23,6 +26,11 @@ struct code_choice {
 ///         file, or there are too many.
 messages::result<std::vector<archived_file>, std::string> read_code(
     const std::filesystem::path& script, const std::vector<std::string>& includes,
+    const std::filesystem::path& prefix = {});
+
+/// The same from the folder in which a module's imports begin. An installed one has no files.
+messages::result<std::vector<archived_file>, std::string> read_source(
+    const script_source& script, const std::vector<std::string>& includes,
     const std::filesystem::path& prefix = {});
 
 /// The files of a command that lie in the swarm file's folder, what they import, and `includes`.

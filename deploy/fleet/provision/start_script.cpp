@@ -23,9 +23,11 @@ locate() {
     printf 'start.sh: takes %s, not %s\n' "$PWD/$path" "$caller/$path" >&2
   fi
 }
-flag=
+flag= passes=
 for word do
   shift
+  [ "$word" != -- ] || passes=yes
+  [ -z "$passes" ] || { set -- "$@" "$word"; continue; }
   case $flag=$word in
     --data=* | --resume=* | --start-from=* | --replicate=* | --ledger=* | \
     --token-file=* | --page-certificate=* | --page-key=* | --script=*)

@@ -296,6 +296,8 @@ std::string standing_unit(const standing_service& service, const std::string& pr
     hardening =
         "CapabilityBoundingSet=CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE\n";
   }
+  // ProtectClock would allow only the clock's device.
+  if (service.runs_code) left_out.insert({"PrivateDevices", "ProtectClock"});
   if (service.isolates_code) {  // a /proc with covered files cannot be mounted again
     left_out.insert(
         {"ProtectHostname", "ProtectKernelLogs", "ProtectKernelTunables", "RestrictNamespaces"});

@@ -35,6 +35,7 @@ struct standing_service {
   std::string port{};          ///< Where it serves HTTPS; empty: it only dials out.
   std::string listen{};        ///< HOST:PORT, if not that port on all addresses.
   bool isolates_code = false;  ///< With bubblewrap.
+  bool runs_code = false;      ///< It then needs the GPUs' device files.
 };
 
 std::string standing_unit(const standing_service& service, const std::string& program,

@@ -112,6 +112,11 @@ std::string start_fingerprint(const swarm_options& options, const actors::plug_i
     return {};
   }
   if (!path) return "sampled from the seed";
+  // A host may have only its own parts of a split model.
+  if (auto notes =
+          options.split.enabled() ? notes_of_model(*path) : std::map<std::string, std::string>();
+      notes.contains("cut"))
+    return notes["part_of"];
   if (options.split.enabled() || optimizers::transformers_folder_of(*path)) {
     return optimizers::pretrained_fingerprint(model::pretrained{.folder = *path}, {});
   }

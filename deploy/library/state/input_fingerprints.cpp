@@ -141,8 +141,8 @@ input_fingerprints fingerprint_inputs(const swarm_options& options, const proces
   input_fingerprints now{keyed.hex().substr(0, key_digits)};
   if (options.script.enabled()) {
     file_hasher code(keyed, {});
-    const auto folder = absolute(options.script.file).parent_path();
-    for (const auto& file : code_of_script(options.script.file)) code.add(folder / file);
+    const auto source = source_of(options.script);
+    for (const auto& file : code_of_source(source)) code.add(source.folder / file);
     now.script = code.digest();
   }
   if (const auto* program = std::get_if<objective::process>(&options.objective)) {

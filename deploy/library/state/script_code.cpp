@@ -77,11 +77,16 @@ std::set<fs::path> code_of_program(const fs::path& file) {
 }
 
 std::set<fs::path> code_of_script(const fs::path& script) {
-  const auto folder = fs::absolute(script).parent_path();
+  return code_of_source(source_of(script));
+}
+
+std::set<fs::path> code_of_source(const script_source& script) {
+  const auto& folder = script.folder;
   std::set<fs::path> found;
   std::set<std::string> looked_for;
-  for (std::vector open{folder / script.filename()};
-       !open.empty() && found.size() <= script_files_max;) {
+  auto open = script.name.has_parent_path() ? files_of_package(folder / *script.name.begin())
+                                            : std::vector<fs::path>();
+  for (open.push_back(script.file()); !open.empty() && found.size() <= script_files_max;) {
     const auto file = open.back();
     open.pop_back();
     std::error_code missing;
@@ -98,12 +103,15 @@ std::set<fs::path> code_of_script(const fs::path& script) {
 }
 
 std::string digest_of_script(const fs::path& script) {
-  const auto folder = fs::absolute(script).parent_path();
+  return digest_of_source(source_of(script));
+}
+
+std::string digest_of_source(const script_source& script) {
+  const auto& folder = script.folder;
   std::set<std::string> of_files;
-  for (const auto& file : code_of_script(script)) {
+  for (const auto& file : code_of_source(script)) {
     const auto source = optimizers::read_whole(folder / file);
-    auto text =
-        (file == script.filename() ? "" : file.generic_string()) + '\n' + (source ? *source : "");
+    auto text = (file == script.name ? "" : file.generic_string()) + '\n' + (source ? *source : "");
     std::erase(text, '\r');  // a checkout on Windows has the same code
     messages::content_hash hash;
     hash.add(std::as_bytes(std::span(text)));

@@ -5,8 +5,10 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/core/plan/plug_ins.hpp"
+#include "actors/workloads/script/gpu_shares.hpp"
 #include "deploy/config/combinations.hpp"
 #include "deploy/config/key.hpp"
+#include "deploy/config/script_source.hpp"
 #include "optimizers/core/gradient/gradient_learner.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
@@ -51,6 +53,43 @@ nlohmann::json config_for_script(const script_options& script) {
   return config;
 }
 
+/// A site has copied its code into the working directory, and names the original in this variable.
+std::filesystem::path folder_to_run_from(const script_source& source) {
+  const char* original = std::getenv("_STARLING_CODE");
+  return original != nullptr ? relative(source.folder, original) : source.folder;
+}
+
+/// The variable that chooses GPUs, and those that this process may use.
+std::pair<std::string, std::vector<std::string>> visible_gpus() {
+  for (const char* name : {"HIP_VISIBLE_DEVICES", "CUDA_VISIBLE_DEVICES"}) {
+    if (const char* value = std::getenv(name)) return {name, actors::gpus_in(value)};
+  }
+  const char* of_rocm = std::getenv("ROCR_VISIBLE_DEVICES");
+  auto gpus = actors::gpus_in(of_rocm != nullptr ? of_rocm : "");
+  std::error_code missing;
+  for (const auto& device : std::filesystem::directory_iterator("/dev", missing)) {
+    const auto name = device.path().filename().string();
+    if (name.starts_with("nvidia") && name.find_first_not_of("0123456789", 6) == name.npos)
+      gpus.push_back(name);
+  }
+  for (std::size_t i = 0; i < gpus.size(); ++i) gpus[i] = std::to_string(i);
+  return {"CUDA_VISIBLE_DEVICES", gpus};
+}
+
+void divide_gpus(const swarm_options& options, const run_wishes& wishes,
+                 std::vector<nlohmann::json>& places) {
+  if (!options.script.divide_gpus || options.split.enabled() || places.size() < 2) return;
+  const auto [variable, gpus] = visible_gpus();
+  if (gpus.empty()) return;
+  const auto shares = actors::gpu_shares(gpus, places.size(), options.script.ranks);
+  for (std::size_t i = 0; i < places.size(); ++i) places[i]["gpus"] = variable + '=' + shares[i];
+  if (const auto processes = places.size() * options.script.ranks; gpus.size() < processes) {
+    wishes.tell(run_news::kind::remark,
+                std::to_string(processes) + " processes of the script share " +
+                    std::to_string(gpus.size()) + (gpus.size() == 1 ? " GPU" : " GPUs"));
+  }
+}
+
 nlohmann::json run_for_script(const swarm_options& options, const run_wishes& wishes) {
   const auto how = optimizers::local_optimizer(options.strategy);
   if (!how) throw invalid_swarm("strategy.kind", "a script does the training: remove this key");
@@ -58,7 +97,19 @@ nlohmann::json run_for_script(const swarm_options& options, const run_wishes& wi
   const auto* fedprox = std::get_if<strategy::fedprox>(&options.strategy);
   const bool counts_steps =
       options.script.steps_given || !keys_set(options, "strategy.local_steps").empty();
-  return {{"script", absolute(options.script.file).string()},
+  const auto source = source_of(options.script);
+  if (std::error_code missing; !source.is_installed() && !is_regular_file(source.file(), missing))
+    throw invalid_swarm("script.file", options.script.file.string() + ": no such file");
+  const auto folder = folder_to_run_from(source);
+  return {{"script", (folder / source.name).string()},
+          {"folder", folder.string()},
+          {"module", options.script.module},
+          {"arguments", options.script.arguments},
+          {"output", options.script.output.string()},
+          {"waits", options.script.wait_for_model},
+          {"shares_attached", options.script.share_attached},
+          {"saves", options.checkpoint.enabled()},
+          {"prompt", options.split.prompt},
           {"nodes", options.nodes},
           {"parts", options.split.parts},
           {"rounds", options.rounds.max},
@@ -117,6 +168,7 @@ std::vector<nlohmann::json> script_places(const swarm_options& options, const ru
                   {"data_path", nullptr}});
     if (!own.data.empty()) place["data_path"] = absolute(own.data[i / sharing]).string();
   }
+  divide_gpus(options, wishes, places);
   return places;
 }
 

@@ -11,6 +11,7 @@
 #include "actors/workloads/script/script_fingerprints.hpp"
 #include "actors/workloads/script/script_member_driver.hpp"
 #include "actors/workloads/script/script_plug_ins.hpp"
+#include "deploy/config/script_source.hpp"
 #include "deploy/library/service/registry.hpp"
 #include "deploy/library/start_exchange_driver.hpp"
 #include "deploy/modules/scripts/script_places.hpp"
@@ -45,8 +46,7 @@ class scripts_service final : public run_service {
     if (own.strategies || own.learner)
       throw invalid_swarm("script.file",
                           "the script does the training, so the run takes no clients");
-    if (std::error_code missing; !is_regular_file(how_.file, missing))
-      throw invalid_swarm("script.file", how_.file.string() + ": no such file");
+    how_.file = source_of(how_).file();
     own = actors::plug_ins_of_scripts(std::move(own));
     own.strategies = [this](messages::node_id node) { return member_of(script_of(node)); };
     actors::plan_swarm(options, own, {});  // before any script has loaded its data
@@ -60,6 +60,8 @@ class scripts_service final : public run_service {
     if (wishes.host) wishes.host->data.clear();  // it is the scripts' to read
     try {
       agree_on_start(options);
+      for (const auto& script : scripts_)
+        script.supervisor->process()->ask_ahead(start_request(), start_.bytes);
       for (auto& script : scripts_) start(script, own);
     } catch (const std::exception&) {
       if (const auto first = group_->failure()) throw *first;  // such as an unreadable table
@@ -90,6 +92,8 @@ class scripts_service final : public run_service {
       result.failure = failure->origin;
     }
     if (!result.succeeded()) group_->cancel();
+    for (const auto& script : scripts_)
+      result.script_peak_rss_bytes += script.supervisor->process()->peak_bytes();
     report_restarts(result);
     if (result.succeeded()) tables_->warn_of_unread_tables(result);
     if (auto text = bounded_figures_warning(result); !text.empty())

@@ -3,6 +3,7 @@
 #include "actors/core/resources/page_advice_driver.hpp"
 #include "actors/metrics/host_metrics_driver.hpp"
 #include "actors/network/host/exchange_driver.hpp"
+#include "actors/split/cut_choice.hpp"
 #include "actors/split/script_model_driver.hpp"
 #include "actors/split/split_plan.hpp"
 #include "deploy/library/own_host_driver.hpp"
@@ -14,6 +15,7 @@
 #include "deploy/report/html_report.hpp"
 #include "messages/codec/decode.hpp"
 #include "messages/codec/encode.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 
 namespace starling::deploy {
@@ -34,11 +36,33 @@ void reject_split_wishes(const swarm_options& options, const run_wishes& wishes)
     throw invalid_swarm("compliance.retention_days",
                         "it would not delete the checkpoints of a split model's stages; remove it, "
                         "or checkpoint.every");
-  if (!options.script.enabled()) return;
-  if (wishes.start_from)
-    throw invalid_swarm("--start-from", "the script loads its own stages: name the folder there");
-  if (std::error_code missing; !is_regular_file(options.script.file, missing))
-    throw invalid_swarm("script.file", options.script.file.string() + ": no such file");
+  if (wishes.resume &&
+      (!options.split.train || (options.script.enabled() && !options.script.train)))
+    throw invalid_swarm(
+        "--resume", "a run without training takes its model from a run folder: use --start-from");
+}
+
+/// The metadata of the first part in `--start-from`; empty if it is no split model.
+std::map<std::string, std::string> notes_of_parts(const run_wishes& wishes) {
+  if (!wishes.start_from) return {};
+  const auto first =
+      optimizers::read_safetensors_header(optimizers::model_files_in(*wishes.start_from).front());
+  return first && first->metadata.contains("part_of") ? first->metadata
+                                                      : std::map<std::string, std::string>();
+}
+
+/// Tokens that are learned from the text differ for another text.
+void check_tokens_of_start(std::map<std::string, std::string> notes, actors::prepared& ready) {
+  const auto& text = ready.data.train;
+  if (!text || notes["part"] != "0" || text->tokenizer ||
+      notes["token_pairs"] ==
+          (text->token_pairs.empty() ? "" : nlohmann::json(text->token_pairs).dump()))
+    return;
+  const std::string why =
+      "the model has learned its tokens from another text; name that text, or use data.tokenizer "
+      "in training";
+  if (!ready.run.options.split.train) throw invalid_swarm("--start-from", why);
+  ready.run.warn(run_cause::result_warning, "--start-from: " + why);
 }
 
 class split_service final : public run_service {
@@ -55,6 +79,11 @@ class split_service final : public run_service {
     messages::tensor_pool().advise(actors::huge_page_advice());
     auto inputs = own.split ? *own.split : actors::split_inputs();
     inputs.start = wishes.start_from.value_or("");
+    inputs.threads = wishes.virtual_time  ? 1
+                     : wishes.threads > 0 ? wishes.threads
+                                          : optimizers::usable_cores();
+    auto start_notes = notes_of_parts(wishes);
+    if (wishes.host) inputs.start_cut = start_notes["cut"];
     inputs.on_news = [&wishes](const std::string& text) {
       wishes.tell(run_news::kind::remark, text);
     };
@@ -75,11 +104,15 @@ class split_service final : public run_service {
       inputs.process_number = now;
       inputs.meet = [this](const actors::host_offer& offer) { return meet(offer); };
     }
-    if (o.script.enabled()) inputs.model = start_scripts();
+    if (o.script.enabled())
+      inputs.model = start_scripts(
+          {inputs.start, actors::may_spill_parameters(o) && !own.server && !own.rules});
     own.split = std::make_shared<const actors::split_inputs>(std::move(inputs));
 
     state.ready = actors::prepare_split(o, own);
     state.ready.run.checkpoint_notes[folder_note] = folder;
+    check_tokens_of_start(start_notes, state.ready);
+    cut_ = state.ready.run.checkpoint_notes["split.blocks"];
     if (met_) {
       met_->move_into(state.ready.run);
       state.host = met_->settings;
@@ -109,6 +142,7 @@ class split_service final : public run_service {
       result.detail.clear();
     }
     if (!result.succeeded()) group_->cancel();
+    if (scripts_) release_scripts(result);
     if (state_.wishes.report) add_files(result);
   }
 
@@ -123,6 +157,14 @@ class split_service final : public run_service {
  private:
   static constexpr auto folder_note = "split.folder";
 
+  /// Before the model's files take their memory.
+  void release_scripts(run_result& result) try {
+    result.script_peak_rss_bytes = scripts_->peak_bytes();
+    scripts_->release();
+  } catch (const std::runtime_error&) {
+    // The run has been cancelled, or `after_run` reports it.
+  }
+
   [[nodiscard]] std::size_t own_number() const {
     const auto& hosts = state_.options.hosts.list;
     const auto found = std::ranges::find(hosts, state_.wishes.host->name, &host_options::name);
@@ -131,7 +173,7 @@ class split_service final : public run_service {
     return static_cast<std::size_t>(found - hosts.begin());
   }
 
-  std::shared_ptr<actors::split_model> start_scripts() {
+  std::shared_ptr<actors::split_model> start_scripts(actors::script_stage_options stages) {
     const auto& wishes = state_.wishes;
     group_->interrupt = wishes.interrupt;
     group_->on_warning = [&wishes](const std::string& text) {
@@ -139,7 +181,7 @@ class split_service final : public run_service {
     };
     const auto places = script_places(state_.options, wishes);
     return scripts_ = std::make_shared<actors::script_model>(
-               state_.options, places, threads_of_script(places.size()), group_);
+               state_.options, places, threads_of_script(places.size()), group_, std::move(stages));
   }
 
   std::map<std::size_t, actors::host_offer> meet(const actors::host_offer& own) {
@@ -152,6 +194,10 @@ class split_service final : public run_service {
     };
     auto flags = *wishes.host;
     flags.fingerprints = fingerprints();
+    if (scripts_ && wishes.start_from) flags.start_fingerprint = notes_of_parts(wishes)["part_of"];
+    if (scripts_ && !wishes.start_from &&
+        !(state_.options.split.train && state_.options.script.train))
+      flags.start_fingerprint = "the script's own";
     auto met = meet_as_host(
         flags, state_.options, wishes.on_news, show,
         [&](const auto& place, const auto& settings) -> notice_exchanger::result_type {
@@ -182,6 +228,7 @@ class split_service final : public run_service {
            {"part", std::to_string(number)},
            {"parts", std::to_string(state_.options.split.parts)},
            {"part_of", "run " + result.run_id + " after round " + std::to_string(part.round.value)},
+           {"cut", cut_},
            {"part_hash", part.hash}});
       if (scripts_ && number == 0) {
         for (const auto& [name, content] : scripts_->files()) {
@@ -199,6 +246,7 @@ class split_service final : public run_service {
   std::shared_ptr<actors::script_group> group_ = std::make_shared<actors::script_group>();
   std::shared_ptr<actors::script_model> scripts_;
   std::optional<agreed_host> met_;
+  std::string cut_;
   std::shared_ptr<actors::running_split> stages_;
 };
 

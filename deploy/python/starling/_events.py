@@ -26,6 +26,12 @@ def cause_of(error: BaseException) -> str:
     return str(getattr(error, "_cause", "code_failed"))
 
 
+def subject_of(error: BaseException) -> str:
+    if isinstance(error, ModuleNotFoundError):
+        return (error.name or "").partition(".")[0]
+    return str(getattr(error, "_subject", ""))
+
+
 @contextlib.contextmanager
 def ending_on_error(descriptor: int | None) -> Iterator[None]:
     from starling.result import RunFailed  # the host of isolated code has no NumPy
@@ -36,5 +42,5 @@ def ending_on_error(descriptor: int | None) -> Iterator[None]:
         origin = error.__cause__ if isinstance(error, RunFailed) else error
         if origin is not None:
             write(descriptor, "ended", str(origin), succeeded=False, cause=cause_of(origin),
-                  subject=getattr(origin, "_subject", ""))
+                  subject=subject_of(origin))
         raise

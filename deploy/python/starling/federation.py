@@ -89,7 +89,7 @@ class Federation:
               minimum: int = 0, code: Path = "",
               config: Mapping[str, float | str] | None = None, script: Path = "",
               start_from: Path = "", project: str = "", tags: Sequence[str] = (),
-              where: str = "") -> list[str]:
+              where: str = "", module: str = "", arguments: Sequence[str] = ()) -> list[str]:
         """Submits a run for each combination of values, and returns their ids.
 
         Args:
@@ -106,9 +106,15 @@ class Federation:
             project: The project that the runs belong to.
             tags: For finding them later.
             where: Only rows that meet this condition are used, such as ``"age >= 18"``.
+            module: Instead of `script`: its name for ``python -m``.
+            arguments: The script's command line, such as ``["--data", "{data}"]``.
         """
+        if isinstance(arguments, str):
+            raise TypeError(f"arguments: expected a list of words, found {arguments!r:.60}")
+        if arguments:
+            settings = {**(settings or {}), "script.arguments": _json(list(map(str, arguments)))}
         source = {"file": os.fspath(file), "code": os.fspath(code), "script": os.fspath(script),
-                  "start_from": os.fspath(start_from),
+                  "start_from": os.fspath(start_from), "module": module,
                   "over": [f"{key}={','.join(map(_text, values))}" for key, values in over.items()]}
         return self._submit(source, data, settings, sites, minimum, config, project, tags, where)
 

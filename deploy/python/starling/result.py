@@ -43,7 +43,7 @@ class Result:
             model's "loss" and "accuracy" at each node of this process, and with
             `evaluation.alone` the "alone_loss" and "alone_accuracy" of its own training, and the
             clients' own "metrics" and "sums". "sums" has their arrays, summed over those nodes.
-            A split model has "stages", as run.json does.
+            A split model has "stages", and with `split.prompt` "generated", as run.json does.
         personal: With `strategy.personal`, the result of each node of this process, by number.
         swarm_model: With `hosts.agree_on_model`, the model that all hosts have agreed on, with
             their pooled loss and accuracy.

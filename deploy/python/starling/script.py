@@ -9,6 +9,7 @@
 """
 from __future__ import annotations
 
+import functools
 import importlib
 import os
 import sys
@@ -17,8 +18,9 @@ from typing import Any, Callable, Iterator, Mapping
 
 from starling._members.keywords import whole_number
 from starling._members.returns import triple
-from starling._script import link
-from starling._script.clients import ArrayClient, Evaluate, ScriptClient
+from starling._script import clients, link, usage, versions
+from starling._script.clients import Evaluate, ScriptClient
+from starling._script.loop_end import Position, ends_body
 from starling._script.session import Session
 from starling._script.table import read_table
 from starling.client import Array
@@ -30,29 +32,46 @@ class Place:
     """What a script knows of its node.
 
     Attributes:
-        data_path: The node's file or folder, from `--data` or from its site; None without one.
-            A script that runs alone finds the variable STARLING_DATA here. The file is raw: for a
-            table, use `table`.
         index: Which of the nodes with this `data_path` it is, from 0.
         count: How many nodes have this `data_path`. A site's only node has all of its data, so
             `index` is 0 and `count` is 1 there.
         number: The node's number in the swarm, from 0.
         nodes: The number of nodes in the swarm.
         seed: `swarm.seed`.
-        config: The numbers, booleans and texts of `--config`.
         alone: Whether it was started by plain `python`, without a swarm.
     """
 
     def __init__(self) -> None:
         given = link.place() or {}
         self.alone: bool = not given
-        self.data_path: str | None = given.get("data_path", os.environ.get("STARLING_DATA"))
         self.index: int = given.get("index", 0)
         self.count: int = given.get("count", 1)
         self.number: int = given.get("number", 0)
         self.nodes: int = given.get("nodes", 1)
         self.seed: int = given.get("seed", 0)
-        self.config: dict[str, Any] = given.get("config", {})
+        self._given = given
+
+    @functools.cached_property
+    def data_path(self) -> str | None:
+        """The node's file or folder, from `--data` or from its site; None without one.
+
+        A script that runs alone finds the variable STARLING_DATA here. The file is raw: for a
+        table, use `table`.
+        """
+        usage.asked_for.add("data")
+        path: str | None = self._given.get("data_path", os.environ.get("STARLING_DATA"))
+        return path
+
+    @functools.cached_property
+    def config(self) -> dict[str, Any]:
+        """The numbers, booleans and texts of `--config`."""
+        usage.asked_for.add("config")
+        return dict(self._given.get("config", {}))
+
+    @property
+    def output_path(self) -> str:
+        """A folder that no other node writes to: `node-NUMBER` in `script.output`."""
+        return usage.output_folder(self._given)
 
     def table(self) -> dict[str, Array]:
         """Returns the columns of the node's table, as statistics read them.
@@ -81,9 +100,12 @@ class Round:
 
     def __init__(self, number: int, send: Callable[[int, Mapping[str, Any]], None]) -> None:
         self.number, self._send, self._is_open = number, send, True
+        self._submitted_at: Position | None = None
 
     def submit(self, examples: int, **metrics: Any) -> None:
         """Sends the model as it is now. Call it once in each round.
+
+        With edition 2, the model holds the swarm's aggregate when this returns.
 
         Args:
             examples: The number of the node's training examples, over all of its ranks. It
@@ -97,7 +119,7 @@ class Round:
             raise RuntimeError(f"round {self.number} has been submitted already: call submit once, "
                                "after the round's last batch")
         _, count, _ = triple((None, examples, metrics), "", "submit")
-        self._is_open = False
+        self._is_open, self._submitted_at = False, Position.of(sys._getframe(1))
         self._send(count, metrics)
 
 
@@ -108,6 +130,8 @@ class Node(Place):
         super().__init__()
         self._client = client
         self._session = None if self.alone or client is None else Session(client)
+        if self._session:
+            self._session.load_start()
 
     def rounds(self, alone: int = 1) -> Iterator[Round]:
         """Yields the rounds. In each, the model begins with the swarm's parameters.
@@ -124,6 +148,7 @@ class Node(Place):
         if self._client is None:
             raise RuntimeError("an attached trainer takes the rounds itself: call its fit or train")
         for one in self._rounds_of_swarm() if self._session else self._rounds_alone(alone):
+            self._round, self._loop = one, Position.of(sys._getframe(1))
             yield one
             if one._is_open:
                 raise RuntimeError(f"round {one.number} has ended without round.submit(examples="
@@ -168,7 +193,25 @@ class Node(Place):
             session.warn("strategy.local_steps and strategy.local_epochs have no effect on a "
                          "script's own loop: pass such a number with --config")
         while (number := session.next_round()) is not None:
-            yield Round(number, session.submit)
+            usage.saved_by_torch.clear()
+            yield Round(number, self._submit)
+            if not place["waits"]:
+                self._warn_of_own_files()
+
+    def _submit(self, examples: int, metrics: Mapping[str, Any]) -> None:
+        session, call = self._session, self._round._submitted_at
+        assert session is not None and call is not None
+        self._warn_of_own_files()
+        session.submit(examples, metrics,
+                       session.place["waits"] and not ends_body(call, self._loop))
+
+    def _warn_of_own_files(self) -> None:
+        assert self._session is not None
+        for file in usage.saved_by_torch if self.nodes > 1 else ():
+            self._session.warn_once(
+                "own file", f"{os.path.basename(file)} was saved while the model was its node's "
+                "own, and not the swarm's: save after submit"
+                + ", with swarm.edition: 2" * (not self._session.place["waits"]))
 
     def _rounds_alone(self, count: int) -> Iterator[Round]:
         count = whole_number("alone", count, 0, 10**9)
@@ -186,14 +229,17 @@ def attach(model: Any, *state: Any, evaluate: Evaluate | None = None, share_all:
            ) -> Node:
     """Makes the model that of this script's node.
 
-    Under `--ranks`, every rank calls it.
+    Under `--ranks`, every rank calls it. With edition 2, the model then holds the swarm's start.
 
     Args:
-        model: A PyTorch module, also with DDP or FSDP2; a Lightning or Hugging Face trainer, on
-            which the script then calls `fit` or `train` once; or a list or dict of NumPy arrays,
-            which is updated in place and read again at each `submit`.
-        *state: What checkpoints hold besides: the optimizer, and any other objects with
-            `state_dict` and `load_state_dict`, generators or loaders. A trainer brings its own.
+        model: A PyTorch module, also with DDP or FSDP2, or a list or dict of modules; a Lightning
+            or Hugging Face trainer, on which the script then calls `fit` or `train` once; a Keras
+            model, or any object with `get_weights` and `set_weights`; or a list or dict of arrays
+            or of trees of them, which is updated in place and read again at each `submit`.
+        *state: Further modules and parameters, such as a head or an average, which edition 2
+            aggregates too. And what checkpoints hold besides: optimizers and other objects with
+            `state_dict` and `load_state_dict`, generators, loaders, and dicts, lists or arrays
+            that the script changes in place. A trainer brings its own.
         evaluate: Returns held-out figures of the present parameters, as a dict: "examples",
             "loss", "accuracy" and any others. Numbers are averaged by examples, and arrays are
             summed. A module is in evaluation mode meanwhile. Default: a trainer's own evaluation.
@@ -201,21 +247,37 @@ def attach(model: Any, *state: Any, evaluate: Evaluate | None = None, share_all:
 
     Raises:
         TypeError: An argument is none of these.
+        RuntimeError: The trainer's library is older than Starling supports.
     """
     if evaluate is not None and not callable(evaluate):
         raise TypeError(f"evaluate: expected a function, found {evaluate!r:.60}")
-    bases = {(one.__module__.partition(".")[0], one.__name__) for one in type(model).__mro__}
-    if isinstance(model, (list, dict)):
-        return Node(ArrayClient(model, state, evaluate))
-    if ("torch", "Module") in bases:
+    bases = _bases_of(model)
+    parts = model.values() if isinstance(model, dict) else model
+    has_modules = isinstance(model, (list, tuple, dict)) and any(
+        ("torch", "Module") in _bases_of(one) for one in parts)
+    if ("keras", "Layer") in bases:
+        return Node(clients.KerasClient(model, state, evaluate))
+    if ("torch", "Module") in bases or has_modules:
         client = importlib.import_module("starling._script.torch_client").TorchClient
         return Node(client(model, state, evaluate, share_all))
-    for package, adapter in (("transformers", "hugging_face"), ("lightning", "lightning"),
-                             ("pytorch_lightning", "lightning")):
+    if isinstance(model, (list, dict)):
+        return Node(clients.ArrayClient(model, state, evaluate))
+    for package, adapter, others in (("transformers", "hugging_face", ("accelerate", "peft", "trl")),
+                                     ("lightning", "lightning", ()),
+                                     ("pytorch_lightning", "lightning", ())):
         if (package, "Trainer") in bases:
             if link.place():
+                versions.require_supported(package, *others)
                 importlib.import_module(f"starling._script.{adapter}").attach_trainer(
                     model, state, evaluate, share_all)
             return Node(None)
-    raise TypeError("model: expected a PyTorch module, a Lightning or Hugging Face trainer, or a "
-                    f"list or dict of arrays; found {type(model).__name__}")
+    if hasattr(model, "get_weights") and hasattr(model, "set_weights"):
+        return Node(clients.WeightsClient(model, state, evaluate))
+    raise TypeError("model: expected a PyTorch module, a Lightning or Hugging Face trainer, an "
+                    "object with get_weights and set_weights, or a list or dict of arrays; found "
+                    f"{type(model).__name__}")
+
+
+def _bases_of(one: Any) -> set[tuple[str, str]]:
+    """By package and name, so that nothing needs to be imported."""
+    return {(base.__module__.partition(".")[0], base.__name__) for base in type(one).__mro__}

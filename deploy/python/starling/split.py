@@ -12,7 +12,7 @@ import os
 from typing import Any, Callable, Sequence
 
 from starling._members.keywords import whole_number
-from starling._script import link
+from starling._script import link, versions
 
 __all__ = ["Decoder", "Model", "train"]
 
@@ -31,7 +31,8 @@ class Model:
         ends: Makes the modules before and after the blocks, which may share parameters.
         shape: That of one example between two blocks.
         loss: Returns the mean loss of the last module's outputs and the targets. Default:
-            cross-entropy over the last dimension, which also gives an accuracy.
+            cross-entropy over the last dimension, which also gives an accuracy. Whole numbers
+            as targets count one by one, apart from -100; other targets count by their examples.
     """
 
     def __init__(self, blocks: int, block: Callable[[int], Any],
@@ -40,6 +41,21 @@ class Model:
         self.blocks = whole_number("blocks", blocks, 1, 4096)
         self.shape = tuple(whole_number("shape", size, 1, 1 << 24) for size in shape)
         self.block, self.ends, self.loss = block, ends, loss
+
+    def _inputs(self, inputs: Any, targets: Any) -> Any:
+        return inputs
+
+    def _loss_and_logits(self, last: Any, hidden: Any, targets: Any) -> tuple[Any, Any]:
+        """The logits are None if the outputs are something else."""
+        outputs = last(hidden)
+        if self.loss:
+            return self.loss(outputs, targets), None
+        functional = importlib.import_module("torch.nn.functional")
+        return functional.cross_entropy(outputs.flatten(0, -2), targets.flatten(),
+                                        reduction="sum") / int((targets != -100).sum()), outputs
+
+    def _text(self, prompt: str) -> Any:
+        raise ValueError("split.prompt: only a starling.split.Decoder has a tokenizer")
 
     def _saved_name(self, name: str) -> str:
         return name
@@ -52,10 +68,11 @@ class Model:
 
 
 class Decoder(Model):
-    """A language model of Hugging Face: GPT-2, Llama, Mistral, Qwen2 or Qwen3, in float32.
+    """A causal language model of Hugging Face, in float32, with its own forward pass and loss.
 
     An example is a pair: `length` tokens, and the token that follows each. Pad on the right, with
-    the target -100. `starling export --format transformers` joins the result.
+    the target -100. The tokens may come in a dict, as "input_ids" beside an "attention_mask".
+    `starling export --format transformers` joins the result.
 
     Args:
         name: A folder with safetensors, or a name on the Hugging Face Hub.
@@ -63,15 +80,29 @@ class Decoder(Model):
         lora: A `peft.LoraConfig`. Only its adapters are then trained and saved.
 
     Raises:
-        ValueError: The architecture or the kind of adapter is not supported.
+        ValueError: More than one tensor passes between its blocks, as with an auxiliary loss; or
+            the kind of adapter is not supported.
     """
 
     def __init__(self, name: str | os.PathLike[str], length: int, lora: Any = None) -> None:
         module = importlib.import_module("starling._torch.decoder_parts")
+        versions.require_supported("transformers", "peft")
         self._parts = module.DecoderParts(os.fspath(name), length, lora)
-        config = self._parts.config
-        super().__init__(config.num_hidden_layers, self._parts.block, self._parts.ends,
-                         (length, config.hidden_size))
+        super().__init__(len(self._parts.blocks), self._parts.block, self._parts.ends,
+                         self._parts.shape)
+
+    def _inputs(self, inputs: Any, targets: Any) -> Any:
+        return self._parts.tokens_of(inputs, targets)
+
+    def _loss_and_logits(self, last: Any, hidden: Any, targets: Any) -> tuple[Any, Any]:
+        if self.loss:
+            return super()._loss_and_logits(last, hidden, targets)
+        return tuple(last.loss_and_logits(hidden, targets))
+
+    def _text(self, prompt: str) -> Any:
+        return importlib.import_module("starling._torch.growing_text").GrowingText(
+            self._parts.tokenizer(), prompt, self.shape[0],
+            getattr(self._parts.config, "eos_token_id", None))
 
     def _saved_name(self, name: str) -> str:
         return str(self._parts.saved_name(name))
@@ -89,7 +120,7 @@ def train(model: Model, optimizer: Callable[[list[Any]], Any],
     """Works as this node's stage until the run ends.
 
     The swarm file sets `strategy.batch`, `micro_batches`, `local_steps` or `local_epochs`, and
-    `clip`. A step's loss is the mean of its micro-batches' losses, weighted by their examples.
+    `clip`. A step's loss is the mean over all of its targets.
 
     Args:
         model: What to train.

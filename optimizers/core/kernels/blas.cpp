@@ -17,6 +17,7 @@
 
 #include "optimizers/core/kernels/blas_threads_driver.hpp"
 #include "optimizers/core/kernels/device.hpp"
+#include "optimizers/core/kernels/product_threads.hpp"
 #include "optimizers/core/kernels/row_products.hpp"
 #include "optimizers/core/kernels/small_batches.hpp"
 
@@ -114,6 +115,34 @@ bool done_by_device(const matrix_product& what) {
   return device != nullptr;
 }
 
+/// False where this thread is to do it alone.
+bool done_by_team(const matrix_product& p) {
+  // A multiple of the tiles of all kernels; and parts that are too large for the unpacked path.
+  constexpr std::size_t tile = 96, volume_min = 4 * unpacked_volume_max;
+  const auto* const team = product_threads::team();
+  if (team == nullptr) return false;
+  const product_shape& s = p.shape;
+  const bool by_rows = s.rows > s.columns;
+  const std::size_t length = by_rows ? s.rows : s.columns, tiles = length / tile;
+  const auto parts = std::min({team->threads, tiles, s.rows * s.columns * s.depth / volume_min});
+  if (parts < 2 || std::min(s.rows, s.columns) == 1) return false;
+  team->each(parts, [&](std::size_t part) {
+    const std::size_t first = part * tiles / parts * tile;
+    const std::size_t count =
+        (part + 1 == parts ? length : (part + 1) * tiles / parts * tile) - first;
+    const std::size_t row = by_rows ? first : 0, column = by_rows ? 0 : first;
+    cblas_sgemm(CblasRowMajor, p.a_transposed ? CblasTrans : CblasNoTrans,
+                p.b_transposed ? CblasTrans : CblasNoTrans, as_blas(by_rows ? count : s.rows),
+                as_blas(by_rows ? s.columns : count), as_blas(s.depth), p.scale,
+                p.a + row * (p.a_transposed ? 1 : s.depth),
+                as_blas(p.a_transposed ? s.rows : s.depth),
+                p.b + column * (p.b_transposed ? s.depth : 1),
+                as_blas(p.b_transposed ? s.depth : s.columns), p.adds ? 1 : 0,
+                p.c + row * s.columns + column, as_blas(s.columns));
+  });
+  return true;
+}
+
 /// Copies and updates a large layer block by block, so that it passes through the cache once.
 bool done_in_blocks(const dense_shape& s, float scale, const float* d, const float* x,
                     const float* from, float* to) {
@@ -172,11 +201,13 @@ std::optional<std::string> better_blas_kernel() {
 }
 
 void add_layer_outputs(const dense_shape& s, const float* x, const float* w, float* y) {
-  const product_shape shape{s.examples, s.outputs, s.inputs};
-  if (done_by_device(
-          {.shape = shape, .a = x, .b = w, .c = y, .b_transposed = true, .adds = true})) {
-    return;
-  }
+  const matrix_product whole{.shape = {s.examples, s.outputs, s.inputs},
+                             .a = x,
+                             .b = w,
+                             .c = y,
+                             .b_transposed = true,
+                             .adds = true};
+  if (done_by_device(whole)) return;
   if (is_small_batch(s)) return kernels::add_small_outputs(s, x, w, y);
   const single_blas_thread limit;
   constexpr std::size_t rows = 8;
@@ -184,7 +215,7 @@ void add_layer_outputs(const dense_shape& s, const float* x, const float* w, flo
       std::min(unpacked_area_max / rows, unpacked_volume_max / (rows * s.inputs));
   if (!has_unpacked_path() || s.examples > cut_examples_max || s.inputs < unpacked_depth_min ||
       columns < rows) {
-    outputs_block(s, s.outputs, x, w, y);
+    if (!done_by_team(whole)) outputs_block(s, s.outputs, x, w, y);
     return;
   }
   for (std::size_t i = 0; i < s.examples; i += rows) {
@@ -197,26 +228,27 @@ void add_layer_outputs(const dense_shape& s, const float* x, const float* w, flo
 }
 
 void layer_input_deltas(const dense_shape& s, const float* d, const float* w, float* x) {
-  if (done_by_device({{s.examples, s.inputs, s.outputs}, d, w, x})) return;
+  const matrix_product whole{{s.examples, s.inputs, s.outputs}, d, w, x};
+  if (done_by_device(whole)) return;
   if (s.outputs <= kernels::small_batch_max && is_small_batch(s)) {
     return kernels::multiply_matrix({d, s.examples, s.outputs, s.outputs}, w, s.inputs, nullptr, x);
   }
   const single_blas_thread limit;
+  if (done_by_team(whole)) return;
   arma_matrix below = view(x, s.examples, s.inputs);
   below = view(w, s.outputs, s.inputs) * view(d, s.examples, s.outputs);
 }
 
 void add_weight_gradient(const dense_shape& s, float scale, const float* d, const float* x,
                          float keep, float* w) {
-  if (done_by_device({.shape = {s.outputs, s.inputs, s.examples},
-                      .a = d,
-                      .b = x,
-                      .c = w,
-                      .a_transposed = true,
-                      .adds = keep != 0,
-                      .scale = scale})) {
-    return;
-  }
+  const matrix_product whole{.shape = {s.outputs, s.inputs, s.examples},
+                             .a = d,
+                             .b = x,
+                             .c = w,
+                             .a_transposed = true,
+                             .adds = keep != 0,
+                             .scale = scale};
+  if (done_by_device(whole)) return;
   if (is_small_and_sparse(s, d)) {
     return kernels::add_small_gradient(s, scale, d, x, keep == 0 ? nullptr : w, w);
   }
@@ -227,7 +259,8 @@ void add_weight_gradient(const dense_shape& s, float scale, const float* d, cons
   const arma_matrix deltas = view(d, s.examples, s.outputs);
   const arma_matrix inputs = view(x, s.examples, s.inputs);
   if (!cut || fitting >= s.outputs) {
-    set_or_add(view(w, s.outputs, s.inputs), keep, scale * inputs * deltas.t());
+    if (!done_by_team(whole))
+      set_or_add(view(w, s.outputs, s.inputs), keep, scale * inputs * deltas.t());
     return;
   }
   for (std::size_t j = 0; j < s.outputs; j += fitting) {

@@ -166,6 +166,11 @@ messages::result<safetensors_header, std::string> read_safetensors_header(
   constexpr std::size_t first_bytes = 64;
   auto start = read_part(path, 0, first_bytes);
   if (!start) return messages::failure{start.error()};
+  if (start->starts_with("starling checkpoint ")) {
+    return header_fault{path.string() +
+                        ": it is a checkpoint, not a model; to get its model, run the swarm with "
+                        "--resume and --report, and name that folder"};
+  }
   if (is_lfs_pointer(*start)) return header_fault{path.string() + ": " + lfs_pointer_advice};
   if (const auto length = header_length(*start); length <= safetensors_header_bytes_max) {
     start = read_part(path, 0, safetensors_length_bytes + length);

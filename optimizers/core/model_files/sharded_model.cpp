@@ -33,7 +33,8 @@ safetensors_header header_of_part(const fs::path& file) {
 }
 
 /// In order, and each once.
-std::vector<std::pair<fs::path, safetensors_header>> all_parts(const std::vector<fs::path>& paths) {
+std::vector<std::pair<fs::path, safetensors_header>> all_parts(const std::vector<fs::path>& paths,
+                                                               bool needs_all) {
   std::map<std::string, std::pair<fs::path, safetensors_header>> found;
   for (const auto& path : paths) {
     for (const auto& file : model_files_in(path)) {
@@ -61,6 +62,10 @@ std::vector<std::pair<fs::path, safetensors_header>> all_parts(const std::vector
   }
   const auto count = found.begin()->second.second.metadata.at("parts");
   std::vector<std::pair<fs::path, safetensors_header>> parts;
+  if (!needs_all) {
+    for (auto& entry : found) parts.push_back(std::move(entry.second));
+    return parts;
+  }
   while (parts.empty() || std::to_string(parts.size()) != count) {
     const auto next = found.find(std::to_string(parts.size()));
     if (next == found.end())
@@ -141,9 +146,11 @@ std::vector<fs::path> model_files_in(const fs::path& path) {
   return {single};
 }
 
-stored_model::stored_model(const std::vector<fs::path>& paths) {
+stored_model::stored_model(const std::vector<fs::path>& paths) : stored_model(paths, true) {}
+
+stored_model::stored_model(const std::vector<fs::path>& paths, bool needs_all_parts) {
   std::size_t offset = 0;
-  for (auto& [file, header] : all_parts(paths)) {
+  for (auto& [file, header] : all_parts(paths, needs_all_parts)) {
     if (const auto why = check_file_hashes(file, header)) reject_model_file(file, *why);
     if (folder_.empty()) {
       folder_ = file.has_parent_path() ? file.parent_path() : ".";

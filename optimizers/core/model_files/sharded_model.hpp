@@ -47,6 +47,10 @@ class stored_model {
   /// `paths`: files or folders. They must hold all parts of one model, with matching hashes. Of
   /// several replicas of a part, the first is used.
   explicit stored_model(const std::vector<std::filesystem::path>& paths);
+  /// The same, but parts may be missing, as in the run folder of one host.
+  static stored_model of_present_parts(const std::filesystem::path& path) {
+    return {{path}, false};
+  }
 
   [[nodiscard]] const std::map<std::string, std::string>& metadata() const { return metadata_; }
   [[nodiscard]] const std::vector<parameter_block>& layout() const { return layout_; }
@@ -58,6 +62,8 @@ class stored_model {
   [[nodiscard]] safetensors_model read_all() const;
 
  private:
+  stored_model(const std::vector<std::filesystem::path>& paths, bool needs_all_parts);
+
   struct place {
     std::filesystem::path file;
     std::size_t data_offset = 0;

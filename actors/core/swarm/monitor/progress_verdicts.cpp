@@ -71,6 +71,7 @@ void progress::drop_unusable(std::vector<verdict>& verdicts) {
 }
 
 void progress::judge_parts(round_report& report, open_round& r) {
+  plan_->split->evaluated({last_evaluated_});
   node_models_.assign(plan_->graph->nodes(), {});
   std::vector<aggregation::weighted_claim> losses, accuracies;
   std::set<std::size_t> pipelines;

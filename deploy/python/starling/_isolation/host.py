@@ -75,7 +75,7 @@ class Host(Channel):
         if isinstance(error, CodeError):
             return error.args[0]
         return isinstance(error, ValueError), str(error), {
-            "_cause": _events.cause_of(error), "_subject": getattr(error, "_subject", "")}
+            "_cause": _events.cause_of(error), "_subject": _events.subject_of(error)}
 
     def unpack_error(self, error: Any) -> BaseException:
         return CodeError(error)

@@ -23,7 +23,7 @@ class ModuleHooks(abc.ABC):
     local: list[str]  # buffers that cannot be averaged
     aliases: dict[str, str]  # a tied entry, and the first entry with the same memory
     configuration: dict[str, str]  # see `configuration_of`
-    has_adapter: bool  # it is a PEFT model with one adapter
+    has_adapter: bool  # it is a PEFT model that trains one adapter
 
     @abc.abstractmethod
     def read(self, names: list[str]) -> dict[str, Tensor]:

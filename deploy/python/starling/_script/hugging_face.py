@@ -171,6 +171,12 @@ def _train(trainer: Any, real_train: Any, client: _Client, resume_from_checkpoin
         raise ValueError("resume_from_checkpoint would put one node ahead of the others: resume "
                          "the swarm with --resume, or pass the weights with --start-from")
     rounds = TrainerRounds(Session(client))
+    rounds.reject_early_stopping(trainer.callback_handler.callbacks,
+                                 transformers.EarlyStoppingCallback)
+    if trainer.args.load_best_model_at_end:
+        rounds.session.warn("load_best_model_at_end has no effect, because each node would choose "
+                            "by its own rows: the trainer ends with the swarm's model, which "
+                            "rounds.patience makes the best of all nodes' figures")
     if rounds.place["private_rows"]:
         _protect_rows(trainer, rounds)
     rounds.session.peek()
@@ -200,4 +206,5 @@ def attach_trainer(trainer: Any, state: Iterable[Any], evaluate: Evaluate | None
     place = link.place() or {}
     if place["nodes"] > 1:  # they would delete each other's checkpoints, also between hosts
         trainer.args.output_dir = os.path.join(trainer.args.output_dir, f"node-{place['number']}")
+    Session(client).load_start_file()
     trainer.train = functools.partial(_train, trainer, trainer.train, client)

@@ -1,7 +1,8 @@
 """Lets a Lightning `Trainer` exchange its parameters between its own steps.
 
-A round that ends with an epoch is exchanged when the next epoch starts, so that a resumed run never
-begins with the end of an epoch whose batches it has not seen.
+A round that ends with an epoch is exchanged after its last batch, which a resumed run repeats, or in
+edition 1 when the next epoch starts. So a resumed run never begins with the end of an epoch of which
+it has seen no batch.
 """
 from __future__ import annotations
 
@@ -12,6 +13,7 @@ import math
 import os
 from typing import Any, Iterable, Mapping
 
+import numpy as np
 import torch
 
 from starling._members.random_states import generator_states, restore_generators
@@ -32,6 +34,12 @@ def _library(trainer: Any) -> Any:
     return importlib.import_module(type(trainer.fit_loop).__module__.partition(".loops")[0])
 
 
+def _averaging(trainer: Any) -> Any:
+    """The trainer's `WeightAveraging`, or None."""
+    kind = getattr(_library(trainer).callbacks, "WeightAveraging", ())
+    return next((one for one in trainer.callbacks if isinstance(one, kind)), None)
+
+
 class _Client(TorchClient):
     def __init__(self, trainer: Any, state: Iterable[Any], evaluate: Evaluate | None,
                  share_all: bool) -> None:
@@ -42,6 +50,39 @@ class _Client(TorchClient):
         self.batches_done = 0  # in this epoch
         self._epoch_start: Any = None
         self._resumed: Any = None
+        self._repeats_last_batch = False
+        self.loaders.append(self._loader_generators)
+        self._judged: Any = None  # the swarm's parameters, while they are evaluated
+        self._swapped_in: Any = None  # what a callback has put in their place
+        self.averaging = _averaging(trainer) if self.shares_attached else None
+        if self.averaging:  # Lightning validates and saves the average, so that is the model
+            average = self.averaging._average_model.module
+            for copy, original in zip(average.parameters(), self.module.parameters()):
+                copy.requires_grad_(original.requires_grad)
+            self.modules.insert(0, average)
+
+    def evaluate(self, parameters: Any, config: Any) -> Any:
+        self._judged = None if self.averaging else parameters
+        try:
+            return super().evaluate(parameters, config)
+        finally:
+            self._judged = None
+
+    def undo_swap(self) -> None:
+        """Callbacks may have swapped other weights in for this validation."""
+        judged, self._judged = self._judged, None
+        own = [] if judged is None else list(self.get_parameters({}))
+        if any(not np.array_equal(a, b, equal_nan=True) for a, b in zip(own, judged or ())):
+            self._swapped_in = [np.array(one) for one in own]
+            self.load(judged)
+            self.warn("a callback swaps in other weights, such as an average, which are not "
+                      "aggregated: the run's figures and model are without them. With "
+                      "swarm.edition: 2, Lightning's WeightAveraging is aggregated")
+
+    def redo_swap(self) -> None:
+        if self._swapped_in is not None:
+            self.load(self._swapped_in)
+        self._swapped_in = None
 
     def optimizers(self) -> list[Any]:
         return list(self._trainer.optimizers)
@@ -90,7 +131,9 @@ class _Client(TorchClient):
                 "logged_steps": self._loop._batches_that_stepped + (self.batches_done > 0),
                 "epoch": self._trainer.current_epoch, "batches": self.batches_done,
                 "epoch_start": self._epoch_start if self.batches_done else self._random_state(),
-                "now": self._random_state()}
+                "now": self._random_state(),
+                "averaged": self.averaging and [self.averaging._average_model.n_averaged,
+                                                self.averaging._latest_update_epoch]}
 
     def restore_trainer(self, saved: Any) -> None:
         for one, state in zip(self._parts(), saved["parts"], strict=True):
@@ -98,10 +141,17 @@ class _Client(TorchClient):
                 one.load_state_dict(state)
         if saved["module"]:
             self._trainer.lightning_module.on_load_checkpoint(self._checkpoint() | saved["module"])
-        if self._epoch_start is not None:  # the trainer is running, and knows its place
-            return
+        if self.averaging and saved.get("averaged"):
+            self.averaging._average_model.n_averaged.copy_(saved["averaged"][0])
+            self.averaging._latest_update_epoch = saved["averaged"][1]
+        if self._epoch_start is not None and not self._repeats_last_batch:
+            return  # the trainer is running, and knows its place
         for one, state in zip(self._counters(), saved["counters"]):
             one.load_state_dict(state)
+        if self._repeats_last_batch:
+            self._repeats_last_batch = False
+            self._loop._batches_that_stepped = saved["logged_steps"] - 1
+            return self._set_random_state(saved["now"])
         batches = self._loop.batch_progress.total
         batches.completed = batches.ready  # it was saved before Lightning had counted the last
         self._loop._batches_that_stepped = saved["logged_steps"]
@@ -121,10 +171,12 @@ class _Client(TorchClient):
         saved, self._resumed = self._resumed, None
         del self._loop.on_run_start
         self._loop.on_run_start(batches)
-        for _ in range(saved["batches"]):
+        self._repeats_last_batch = self.open_round > 0
+        skipped = saved["batches"] - self._repeats_last_batch
+        for _ in range(skipped):
             next(batches)
         done = self._loop.batch_progress.current
-        done.ready = done.started = done.processed = done.completed = saved["batches"]
+        done.ready = done.started = done.processed = done.completed = skipped
         if saved["batches"]:
             self._set_random_state(saved["now"])
 
@@ -152,6 +204,8 @@ class _Exchange:
 
     def __init__(self, state: Iterable[Any], evaluate: Evaluate | None, share_all: bool) -> None:
         self._arguments = state, evaluate, share_all
+        self._client: Any = None
+        self._has_trained, self._steps_before = False, 0
 
     def on_train_start(self, trainer: Any, module: Any) -> None:
         if type(trainer.strategy).__name__ not in _STRATEGIES or trainer.ckpt_path:
@@ -162,6 +216,10 @@ class _Exchange:
                 "device, or ddp); to shard a model, call fully_shard and write the loop")
         self._client = _Client(trainer, *self._arguments)
         self._rounds = rounds = TrainerRounds(Session(self._client))
+        rounds.reject_early_stopping(trainer.callbacks, _library(trainer).callbacks.EarlyStopping)
+        if trainer.checkpoint_callbacks and rounds.place["nodes"] > 1 and not rounds.place["waits"]:
+            rounds.session.warn("Lightning's own validations and checkpoints are of each node's "
+                                "own model; with swarm.edition: 2 they are of the swarm's")
         total = trainer.estimated_stepping_batches
         if rounds.place["private_rows"]:
             self._protect_rows(trainer, module, total)
@@ -181,6 +239,9 @@ class _Exchange:
             raise StopIteration  # which ends Lightning's loop of epochs
         self._client.start_epoch()
 
+    def on_train_batch_start(self, trainer: Any, *_: Any, **_named: Any) -> None:
+        self._steps_before = trainer.global_step
+
     def on_train_batch_end(self, trainer: Any, module: Any, outputs: Any, batch: Any,
                            batch_idx: int) -> None:
         rounds, self._client.batches_done = self._rounds, batch_idx + 1
@@ -188,10 +249,15 @@ class _Exchange:
             rounds.add_loss(outputs["loss"])
         if trainer.fit_loop._should_accumulate():
             return
+        self._check_steps_of_batch(trainer)
         rounds.count_step()
-        if rounds.is_due and not (trainer.is_last_batch
-                                  or batch_idx + 1 == trainer.num_training_batches):
-            rounds.exchange()
+        is_last = trainer.is_last_batch or batch_idx + 1 == trainer.num_training_batches
+        if rounds.is_due and (not is_last or rounds.place["waits"] or rounds.session.is_repeating):
+            if averaging := self._client.averaging:  # it ignores Lightning's calls that follow
+                averaging.on_train_batch_end(trainer, module, outputs, batch, batch_idx)
+                if is_last:
+                    averaging.on_train_epoch_end(trainer, module)
+            rounds.exchange(is_last)
         if rounds.has_ended:
             trainer.should_stop = True
             trainer.fit_loop.min_epochs = trainer.fit_loop.epoch_loop.min_steps = 0
@@ -200,6 +266,26 @@ class _Exchange:
         self._client.batches_done = 0
         vars(module).pop("training_step", None)
         self._rounds.finish()
+        self._has_trained = True
+
+    def on_fit_end(self, trainer: Any, module: Any) -> None:
+        """Later callbacks may have replaced the weights in `on_train_end`."""
+        if self._has_trained and not self._client.averaging:
+            self._rounds.session.load_final_model()
+
+    def on_validation_batch_start(self, *_: Any, **_named: Any) -> None:
+        if self._client:
+            self._client.undo_swap()
+
+    def on_validation_epoch_end(self, *_: Any) -> None:
+        if self._client:
+            self._client.redo_swap()
+
+    def _check_steps_of_batch(self, trainer: Any) -> None:
+        each = trainer.global_step - self._steps_before
+        if each > 1 and 0 < trainer.max_steps < each * trainer.estimated_stepping_batches:
+            raise ValueError(f"max_steps counts each of the {each} optimizer steps of a batch, so "
+                             "the trainer would stop before the last round: set max_epochs instead")
 
     def _protect_rows(self, trainer: Any, module: Any, total: float) -> None:
         """The trainer's own batches then only count the steps."""

@@ -53,10 +53,11 @@ def _forget() -> None:
     _socket = None
 
 
-def send(line: Mapping[str, Any], payload: Any = b"") -> None:
+def send(line: Mapping[str, Any], *payloads: Any) -> None:
     if _socket is not None:
         _socket.sendall(json.dumps(line, allow_nan=False).encode(errors="replace") + b"\n")
-        _socket.sendall(payload)
+        for payload in payloads:
+            _socket.sendall(payload)
 
 
 def report_progress(*_: Any) -> None:

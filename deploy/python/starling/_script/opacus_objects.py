@@ -37,6 +37,9 @@ class _Loader(opacus.data_loader.DPDataLoader):  # type: ignore[misc]
 
     def __iter__(self) -> Iterator[Any]:
         own, steps = self._steps, self._steps.session.private_steps
+        if own.session.is_repeating:
+            yield _emptied(self._collate([self.dataset[0]]))
+            return
         if steps is None:
             raise RuntimeError("the private loader has batches only within a round")
         if own.round != Session.last_round:
@@ -76,6 +79,8 @@ class _Optimizer(opacus.optimizers.DPOptimizer):  # type: ignore[misc]
         if closure is not None:
             with torch.enable_grad():
                 closure()
+        if own.session.is_repeating:
+            return self._forget_row_gradients()
         if steps is None or own.drawn is None:
             raise RuntimeError("privacy.epsilon: each step needs a new batch of the private loader")
         rows, own.drawn = len(own.drawn), None
@@ -83,9 +88,12 @@ class _Optimizer(opacus.optimizers.DPOptimizer):  # type: ignore[misc]
         own.guard.require_unchanged()
         private.set_noisy_gradients(self.params, clipped_sum_of(gradients, steps["clip"]), steps)
         self.original_optimizer.step()
+        self._forget_row_gradients()
+        own.guard.remember()
+
+    def _forget_row_gradients(self) -> None:
         for one in self.params:
             one.grad_sample = None
-        own.guard.remember()
 
 
 def _row_gradients(parameter: Any, rows: int) -> torch.Tensor:

@@ -10,16 +10,25 @@ from starling._script import link
 from starling.client import Array
 
 
+def _is_joined() -> bool:
+    ranks = getattr(sys.modules.get("torch"), "distributed", None)
+    return ranks is not None and bool(ranks.is_available() and ranks.is_initialized())
+
+
+def are_ready() -> bool:
+    return _is_joined() or int(os.environ.get("LOCAL_WORLD_SIZE", 1)) == 1
+
+
 class Ranks:
     """Every rank must make the same calls in the same order."""
 
     def __init__(self) -> None:
         self._torch = cast(Any, sys.modules.get("torch"))
         self._all = cast(Any, getattr(self._torch, "distributed", None))
-        is_joined = bool(self._all) and self._all.is_available() and self._all.is_initialized()
+        is_joined = _is_joined()
         self.count: int = self._all.get_world_size() if is_joined else 1
         self.own: int = self._all.get_rank() if is_joined else 0
-        if not is_joined and int(os.environ.get("LOCAL_WORLD_SIZE", 1)) > 1:
+        if not are_ready():
             raise RuntimeError("with --ranks, call torch.distributed.init_process_group before "
                                "the first round, and wrap the model in DDP or FSDP2")
         # A group of its own, because waiting for other sites outlasts the usual time limit.

@@ -1,14 +1,16 @@
 """Answers the host as one stage of a split model. See docs/protocols/split.md."""
 from __future__ import annotations
 
+import ctypes
 import math
 from collections import deque
 from typing import Any, Callable, Mapping, Sequence
 
+import numpy as np
 import torch
 from torch.utils.data import default_collate
 
-from starling._script import link
+from starling._script import link, usage
 from starling._script.session import Session
 from starling._torch.stage_unit import Unit, seed_for
 from starling.client import Array
@@ -25,6 +27,22 @@ def _answer(values: torch.Tensor | None = None, **figures: float) -> None:
     link.send({**line, "parameters": values.numel()}, values.detach().contiguous().numpy())
 
 
+def _weight_of(examples: Sequence[Any]) -> int:
+    """How many targets they have, without those for padding."""
+    def count(target: Any) -> int:
+        if not (torch.is_tensor(target) or isinstance(target, (int, np.ndarray, np.integer))):
+            return 1
+        values = torch.as_tensor(target)
+        return 1 if values.is_floating_point() else int((values != -100).sum())
+
+    return sum(count(target) for _, target in examples)
+
+
+def _return_free_memory() -> None:
+    """The C library would keep that of the gradients, while the host needs some."""
+    getattr(ctypes.CDLL(None), "malloc_trim", lambda _: None)(0)
+
+
 class Stage:
     def __init__(self, place: Line, model: Model, optimizer: Callable[..., Any],
                  scheduler: Callable[..., Any] | None, data: Callable[[], tuple[Any, Any]]) -> None:
@@ -33,7 +51,10 @@ class Stage:
         self._numbers = range(0)
         self._units: list[Unit] = []
         self._held: deque[tuple[torch.Tensor, torch.Tensor]] = deque()
-        self._targets: deque[Any] = deque()
+        self._targets: deque[tuple[Any, int]] = deque()  # with their weight
+        self._step_examples: deque[Any] = deque()  # that have not gone forward
+        self._step_weight = 0
+        self._text = model._text(place["prompt"]) if self._leads and place["prompt"] else None
         self._evaluates = self._is_used = False
         seed_for(self._seed, FIRST)
         examples = data() if self._leads else ((), None)
@@ -45,12 +66,15 @@ class Stage:
         self._rows = range(sharing.index(place["index"]), len(self._train), len(sharing))
         if self._leads and not self._rows:
             raise ValueError("data: this pipeline has no training example")
+        if self._leads and (unread := usage.unread_data(place)):
+            link.send({"do": "warn", "text": unread})
 
     def serve(self) -> None:
         handlers = {"profile": self._profile, "build": self._build, "reset": self._reset,
                     "pass": self._begin, "forward": self._forward, "loss": self._loss,
                     "backward": self._backward, "squares": self._squares, "step": self._step,
-                    "trained": self._trained, "save": self._save, "restore": self._restore}
+                    "trained": self._trained, "save": self._save, "restore": self._restore,
+                    "prompt": self._prompt, "text": self._send_text, "release": self._release}
         while (asked := link.receive())[0]["do"] != "end":
             with torch.set_grad_enabled(not self._evaluates or asked[0]["do"] == "reset"):
                 handlers[asked[0]["do"]](*asked)
@@ -72,11 +96,11 @@ class Stage:
         for unit in self._units:
             unit.add_optimizer(*self._makers)
 
-    def _batch(self, rows: Sequence[int]) -> Any:
+    def _examples(self, rows: Sequence[int]) -> list[Any]:
         items = [self._held_out[i] if self._evaluates else self._train[self._rows[i]] for i in rows]
         if not all(isinstance(one, (tuple, list)) and len(one) == 2 for one in items):
             raise TypeError("data: each example must be a pair of inputs and targets")
-        return default_collate(items)
+        return items
 
     def _checked(self, values: Any, source: str) -> torch.Tensor:
         is_tensor = isinstance(values, torch.Tensor)
@@ -94,14 +118,14 @@ class Stage:
             values = self._checked(unit.modules[f"blocks.{number}"](values), f"block {number}")
         return inputs, values
 
-    def _figures(self, outputs: Any, targets: Any) -> tuple[torch.Tensor, float]:
-        if self._model.loss:
-            return self._model.loss(outputs, targets), math.nan
-        outputs, targets = outputs.flatten(0, -2), targets.flatten()
-        counted = max(1, int((targets != -100).sum()))
-        right = float((outputs.argmax(1) == targets).sum()) if self._evaluates else math.nan
-        loss = torch.nn.functional.cross_entropy(outputs, targets, reduction="sum")
-        return loss / counted, right / counted
+    def _figures(self, last: Any, hidden: torch.Tensor, targets: Any, weight: int
+                 ) -> tuple[torch.Tensor, float]:
+        if weight == 0:
+            return hidden.sum() * 0, math.nan
+        loss, logits = self._model._loss_and_logits(last, hidden, targets)
+        if logits is None or not self._evaluates:
+            return loss, math.nan
+        return loss, float((logits.argmax(-1).flatten() == targets.flatten()).sum()) / weight
 
     def _profile(self, line: Line, _: Array) -> None:
         hidden = torch.randn(line["examples"], *self._model.shape, requires_grad=True)
@@ -112,9 +136,10 @@ class Stage:
         frozen = {"the frozen parameters of block 0": unit.frozen_hash}
         ends = [0, 0, 0, 0]
         if self._leads:
-            unit, targets = self._make(FIRST), self._batch([0] * line["examples"])[1]
+            unit, examples = self._make(FIRST), self._examples([0] * line["examples"])
+            targets, weight = default_collate(examples)[1], _weight_of(examples)
             ends = unit.profile(
-                lambda: self._figures(unit.modules["last"](hidden.clone()), targets)[0],
+                lambda: self._figures(unit.modules["last"], hidden.clone(), targets, weight)[0],
                 line["timed"])
         link.send({"blocks": self._model.blocks, "activations": math.prod(self._model.shape),
                    "block": block, "ends": ends, "held_out": len(self._held_out),
@@ -135,16 +160,26 @@ class Stage:
                    "files": [{"name": name, "size": len(one)} for name, one in files.items()],
                    "bytes": sum(map(len, files.values()))}, b"".join(files.values()))
 
-    def _reset(self, line: Line, payload: Array) -> None:
+    def _reset(self, _line: Line, _: Array) -> None:
         self._held.clear()
         if self._is_used:
             self._make_all()
         self._is_used = True
-        self._trained(line, payload)
+        _answer()
 
-    def _trained(self, _line: Line, _: Array) -> None:
-        every = [one.detach().flatten() for unit in self._units for one in unit.trained.values()]
-        _answer(torch.cat(every) if every else None)
+    def _trained(self, line: Line, _: Array) -> None:
+        if line["unit"] == 0:
+            _return_free_memory()
+        unit = self._units[line["unit"]]
+        link.send({"parameters": unit.size},
+                  *(one.detach().contiguous().numpy() for one in unit.trained.values()
+                    if one.numel()))
+
+    def _release(self, _line: Line, _: Array) -> None:
+        self._held.clear()
+        self._units.clear()
+        _return_free_memory()
+        _answer()
 
     def _begin(self, line: Line, payload: Array) -> None:
         self._evaluates, values = line["evaluates"], torch.from_numpy(payload)
@@ -154,16 +189,28 @@ class Stage:
             unit.clear()
             for module in unit.modules.values():
                 module.train(not self._evaluates)
-            for one in unit.trained.values():
+            for one in unit.trained.values() if payload.size else ():
                 one.detach().copy_(values[:one.numel()].view_as(one))
                 values = values[one.numel():]
         _answer()
 
+    def _next_inputs(self, line: Line) -> Any:
+        seed_for(line["seed"], FIRST)
+        if line["generates"]:
+            assert self._text is not None
+            return self._text.row()
+        if line.get("step_rows"):  # a micro-batch's share depends on the targets of all
+            self._step_examples = deque(self._examples(line["step_rows"]))
+            self._step_weight = _weight_of(self._step_examples)
+        examples = (self._examples(line["rows"]) if self._evaluates
+                    else [self._step_examples.popleft() for _ in line["rows"]])
+        inputs, targets = default_collate(examples)
+        self._targets.append((targets, _weight_of(examples)))
+        return self._model._inputs(inputs, targets)
+
     def _forward(self, line: Line, payload: Array) -> None:
         if self._leads:
-            seed_for(line["seed"], FIRST)
-            inputs, targets = self._batch(line["rows"])
-            self._targets.append(targets)
+            inputs = self._next_inputs(line)
             outputs = self._checked(self._units[-1].modules["first"](inputs), "the first module")
         else:
             inputs, outputs = self._through_blocks(line["seed"], payload)
@@ -174,11 +221,25 @@ class Stage:
     def _loss(self, line: Line, payload: Array) -> None:
         inputs, hidden = self._through_blocks(line["seed"], payload)
         seed_for(line["seed"], LAST)
-        loss, accuracy = self._figures(self._units[-1].modules["last"](hidden),
-                                       self._targets.popleft())
+        last = self._units[-1].modules["last"]
+        if line["generates"]:
+            assert self._text is not None
+            return link.send({"goes_on": self._text.extend(last(hidden))})
+        targets, weight = self._targets.popleft()
+        loss, accuracy = self._figures(last, hidden, targets, weight)
         if not self._evaluates:
-            torch.autograd.backward(loss * line["share"])
-        _answer(inputs.grad, loss=loss.item(), accuracy=accuracy)
+            torch.autograd.backward(loss * (weight / max(1, self._step_weight)))
+        _answer(inputs.grad, loss=loss.item(), accuracy=accuracy, weight=weight)
+
+    def _prompt(self, line: Line, _: Array) -> None:
+        assert self._text is not None
+        self._text.begin(line["tokens"], line["temperature"], line["seed"])
+        _answer()
+
+    def _send_text(self, _line: Line, _: Array) -> None:
+        assert self._text is not None
+        data = self._text.text().encode(errors="replace")
+        link.send({"bytes": len(data)}, data)
 
     def _backward(self, _line: Line, payload: Array) -> None:
         inputs, outputs = self._held.popleft()

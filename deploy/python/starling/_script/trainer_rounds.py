@@ -82,23 +82,35 @@ class TrainerRounds:
     def set_private_gradients(self) -> bool:
         """False once the budget covers no further step."""
         steps = self.session.private_steps
+        if self.session.is_repeating:
+            return False
         assert self.private is not None and steps is not None
         self._private_steps = self._private_steps or self.private.each(steps, False)
         return next(self._private_steps, False) is None
 
-    def exchange(self) -> None:
-        """Submits the open round, if there is one, and waits for the next."""
+    def exchange(self, ends_epoch: bool = False) -> None:
+        """Submits the open round, if there is one, and waits for the next.
+
+        With `ends_epoch`, a resumed trainer must repeat the last batch; see `Session`.
+        """
         if self._private_steps is not None:
             next(self._private_steps, None)  # its last checks
             self._private_steps = None
         if self._is_open:
             loss = {"loss": float(sum(self._losses)) / self._steps} if self._losses else {}
-            self.session.submit(self._examples or self._steps * self._batch, loss)
+            self.session.submit(self._examples or self._steps * self._batch, loss, ends_epoch)
         number, rounds = self.session.next_round(), self.place["rounds"]
         self._is_open, self._losses = number is not None, []
-        if number is not None:
+        if self.session.is_repeating:
+            self._steps = self._steps_left = 1
+        elif number is not None:
             self._steps = self._steps_left = int(self._each or (
                 self._total * number // rounds - self._total * (number - 1) // rounds))
+
+    def reject_early_stopping(self, callbacks: list[Any], kind: type) -> None:
+        if self.place["trains"] and any(isinstance(one, kind) for one in callbacks):
+            raise ValueError(f"{kind.__name__} would stop one node while the others go on: remove "
+                             "it, and set rounds.patience")
 
     def finish(self) -> None:
         """The trainer has stopped. It may have replaced the weights since the last round."""

@@ -11,7 +11,10 @@ from starling._torch import shards
 class Corrections:
     """They use no examples, so in private training they follow the noise."""
 
-    def __init__(self, module: torch.nn.Module, optimizer: Any, config: Mapping[str, Any]) -> None:
+    def __init__(self, module: torch.nn.Module, optimizer: Any, config: Mapping[str, Any],
+                 entries: Mapping[str, torch.Tensor] | None = None) -> None:
+        """`entries`: by the names in `config`, where these are not the module's own."""
+        own = list(module.parameters() if entries is None else dict.fromkeys(entries.values()))
         self._mu = float(config.get("proximal_mu", 0))
         given = config.get("gradient_correction", {})
         if (self._mu or given) and isinstance(optimizer, torch.optim.SparseAdam):
@@ -19,14 +22,14 @@ class Corrections:
                              "with SparseAdam, because its term has a dense gradient: use Adam, "
                              "without sparse=True")
         optimized = {id(one) for group in optimizer.param_groups for one in group["params"]}
-        self._anchors = [(one, one.detach().clone()) for one in module.parameters()
+        self._anchors = [(one, one.detach().clone()) for one in own
                          if self._mu and one.requires_grad and id(one) in optimized]
-        names = {id(one): name for name, one in module.state_dict(keep_vars=True).items()
-                 if name in given} if given else {}
+        names = {id(one): name for name, one in (entries or module.state_dict(keep_vars=True)
+                                                 ).items() if name in given} if given else {}
         self._variates = [
             (one, shards.sharded_like(torch.tensor(given[name]).to(one.device, one.dtype), one),
              torch.zeros_like(one, dtype=torch.float32), config["mean_gradient"][name])
-            for one in module.parameters()
+            for one in own
             if (name := names.get(id(one))) and one.requires_grad and id(one) in optimized]
         self._steps = 0
 

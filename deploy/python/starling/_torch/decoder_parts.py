@@ -10,39 +10,53 @@ from pathlib import Path
 from typing import Any
 
 import torch
-from safetensors import safe_open
-from transformers import AutoConfig, AutoModelForCausalLM
+from transformers import AutoConfig, AutoModelForCausalLM, AutoTokenizer
 from transformers.utils import cached_file
 
 from starling._members import configuration
+from starling._torch.decoder_frame import IGNORED, Frame, Probe
+from starling._torch.decoder_weights import StoredWeights
 
-#: Their own `forward` does nothing between the embedding, the blocks and the output layer.
-ARCHITECTURES = ("gpt2", "llama", "mistral", "qwen2", "qwen3")
 OTHER_FILES = ("generation_config.json", "tokenizer.json", "tokenizer_config.json", "vocab.json",
                "merges.txt", "tokenizer.model", "special_tokens_map.json", "chat_template.jinja")
 
 
 class _Block(torch.nn.Module):
-    def __init__(self, layer: torch.nn.Module, arguments: dict[str, Any]) -> None:
+    def __init__(self, layer: torch.nn.Module, number: int, probe: Probe) -> None:
         super().__init__()
-        self.layer, self._arguments = layer, arguments
+        self.layer, self._number, self._call_of = layer, number, probe.call_of
 
     def forward(self, hidden: torch.Tensor) -> Any:
-        outputs = self.layer(hidden, **self._arguments)  # without a mask, SDPA is causal
-        return outputs[0] if isinstance(outputs, tuple) else outputs
+        _, arguments, keywords = self._call_of(self._number, *hidden.shape[:2])
+        outputs = self.layer(hidden, *arguments, **keywords)
+        return outputs[0] if isinstance(outputs, (tuple, list)) else outputs
 
 
-class _Embedding(torch.nn.ModuleDict):
+class _Embedding(torch.nn.Module):
+    def __init__(self, frame: Frame) -> None:
+        super().__init__()
+        self.frame = frame
+
     def forward(self, tokens: torch.Tensor) -> Any:
-        if "embed_tokens" in self:
-            return self["embed_tokens"](tokens)
-        return self["drop"](self["wte"](tokens) + self["wpe"](torch.arange(tokens.shape[1])))
+        return self.frame.embed(tokens)
 
 
-class _Output(torch.nn.ModuleDict):
-    def forward(self, hidden: torch.Tensor) -> Any:
-        norm, head = self.values()
-        return head(norm(hidden))
+def _on_meta(_module: Any, _name: str, parameter: Any) -> Any:
+    """Buffers and other tensors keep the values that the model computes for them."""
+    return None if parameter.is_meta else torch.nn.Parameter(parameter.to("meta"),
+                                                             parameter.requires_grad)
+
+
+def _unsupported_setting(config: Any) -> str:
+    settings = config.to_dict()
+    if settings.get("quantization_config"):
+        return "it is quantized"
+    if settings.get("output_router_logits"):
+        return ("with output_router_logits, its auxiliary loss needs the routers of all blocks at "
+                "once; set that to false in config.json")
+    if any(value for name, value in settings.items() if "layerdrop" in name):
+        return "it skips blocks at random; set layerdrop to 0 in config.json"
+    return ""
 
 
 def _hash_of_weights(path: Path) -> str:
@@ -59,51 +73,62 @@ class DecoderParts:
     def __init__(self, name: str, length: int, lora: Any) -> None:
         self._name, self._lora = name, None
         self.config: Any = AutoConfig.from_pretrained(name)
-        kind = self.config.model_type
-        if kind not in ARCHITECTURES or getattr(self.config, "quantization_config", None):
-            raise ValueError(f"{name} is a {kind} (accepted: {', '.join(ARCHITECTURES)}, not "
-                             "quantized); describe its blocks with starling.split.Model")
-        most = min(self.config.max_position_embeddings,
-                   getattr(self.config, "sliding_window", None) or length)
+        most = getattr(self.config, "max_position_embeddings", None) or length
         if not 1 < length <= most:
             raise ValueError(f"length: {length} (accepted: 2 to {max(2, most)})")
         self.config.dtype = torch.float32
-        with torch.device("meta"):
+        with torch.nn.modules.module.register_module_parameter_registration_hook(_on_meta):
             factory: Any = AutoModelForCausalLM
-            self._whole = factory.from_config(self.config, attn_implementation="sdpa")
-            self._prefix = self._whole.base_model_prefix
-            self._layers = f"{self._prefix}.{'h' if kind == 'gpt2' else 'layers'}"
+            self._whole = factory.from_config(self.config)
+            self._layers = self._name_of_layers()
             if lora is not None:
                 self._add_adapters(lora)
-        self._arguments: dict[str, Any] = {}
-        if kind != "gpt2":
-            rotary = type(self._whole.base_model.rotary_emb)(self.config)
-            self._arguments["position_embeddings"] = rotary(torch.zeros(1),
-                                                            torch.arange(length)[None])
+        self.blocks = self._whole.get_submodule(self._layers)
+        self._probe = self._checked_probe()
+        self.shape = self._probe.call_of(0, 1, length).hidden.shape[1:]
         index = self._find("model.safetensors.index.json")
         self._shards = json.loads(index.read_text())["weight_map"] if index else {}
+        self._stored = StoredWeights(name, self._whole, self._layers, self._shards, self._find)
 
     def block(self, number: int) -> torch.nn.Module:
-        layer = self._whole.get_submodule(f"{self._layers}.{number}")
-        block = _Block(copy.deepcopy(layer), self._arguments)
-        self._load(block, f"blocks.{number}")
-        for one in list[Any](block.modules()):
+        layer = copy.deepcopy(self.blocks[number])
+        self._stored.load(layer, number)
+        for one in list[Any](layer.modules()):
             if self._lora and hasattr(one, "reset_lora_parameters"):
                 one.reset_lora_parameters("default", self._lora.init_lora_weights)
-        return block
+        return _Block(layer, number, self._probe)
 
     def ends(self) -> tuple[torch.nn.Module, torch.nn.Module]:
-        inner = dict(self._whole.base_model.named_children())
-        first = {name: inner[name] for name in ("embed_tokens", "wte", "wpe", "drop")
-                 if name in inner}
-        last = {name: inner[name] for name in ("norm", "ln_f") if name in inner}
-        both = copy.deepcopy(torch.nn.ModuleDict({
-            "first": _Embedding(first), "last": _Output({**last, "lm_head": self._whole.lm_head})}))
-        self._load(both, "")
-        return both["first"], both["last"]
+        frame = Frame(self._whole, self.blocks, self._probe.returned)
+        self._stored.load(frame.model, None)
+        return _Embedding(frame), frame
+
+    def tokens_of(self, inputs: Any, targets: torch.Tensor) -> torch.Tensor:
+        """Causal attention hides padding on the right, so no mask needs to travel."""
+        tokens: torch.Tensor = inputs if torch.is_tensor(inputs) else inputs["input_ids"]
+        pad, first = (getattr(self.config, f"{kind}_token_id", None) for kind in ("pad", "bos"))
+        has_target = (targets != IGNORED).flip(1).cummax(1).values.flip(1)  # there or later
+        if not torch.is_tensor(inputs) and "attention_mask" in inputs:
+            is_misplaced = ((inputs["attention_mask"] == 0) & has_target).any()
+        else:
+            leading = tokens[:, :2 if pad == first else 1] == (-1 if pad is None else pad)
+            is_misplaced = (leading.all(1) & (targets[:, 0] == IGNORED) & has_target[:, 0]).any()
+        if is_misplaced:
+            raise ValueError("data: an example has padding before a target, which the blocks would "
+                             "attend to (accepted: padding on the right, with the target -100)")
+        return tokens
+
+    def tokenizer(self) -> Any:
+        try:
+            factory: Any = AutoTokenizer
+            return factory.from_pretrained(self._name)
+        except Exception as error:
+            raise ValueError(f"split.prompt: {self._name} has no usable tokenizer") from error
 
     def saved_name(self, name: str) -> str:
-        name = self._name_in_model(name)
+        where, _, rest = name.partition(".")
+        name = (f"{self._layers}.{rest.replace('.layer.', '.', 1)}" if where == "blocks"
+                else rest.removeprefix("frame.model."))
         return "base_model.model." + name.replace(".default.", ".") if self._lora else name
 
     def files(self) -> dict[str, bytes]:
@@ -134,35 +159,28 @@ class DecoderParts:
             if one.requires_grad and not (name.startswith(self._layers) and ".lora_" in name):
                 raise ValueError(f"{accepted}, and this one trains {name}")
 
-    def _name_in_model(self, name: str) -> str:
-        where, _, rest = name.partition(".")
-        if where == "blocks":
-            return f"{self._layers}.{rest.replace('.layer.', '.', 1)}"
-        return rest if rest.startswith("lm_head.") else f"{self._prefix}.{rest}"
+    def _name_of_layers(self) -> str:
+        lists = {name: sum(one.numel() for one in module.parameters())
+                 for name, module in self._whole.named_modules()
+                 if isinstance(module, torch.nn.ModuleList)}
+        if not lists:
+            raise self._rejection("it has no list of blocks")
+        return str(max(lists, key=lists.__getitem__))
+
+    def _checked_probe(self) -> Probe:
+        constants = [name for name, one in self._whole.state_dict(keep_vars=True).items()
+                     if not one.requires_grad and not self._lora]
+        if why := _unsupported_setting(self.config) or (
+                constants and f"its export would lack {constants[0]}; train LoRA adapters"):
+            raise self._rejection(why)
+        try:
+            return Probe(self._whole, self.blocks)
+        except ValueError as error:
+            raise self._rejection(str(error)) from error
+
+    def _rejection(self, why: str) -> ValueError:
+        return ValueError(f"{self._name}, a {self.config.model_type}, cannot be split: {why}")
 
     def _find(self, file: str) -> Path | None:
         found = cached_file(self._name, file, _raise_exceptions_for_missing_entries=False)
         return Path(found) if found else None
-
-    def _load(self, module: torch.nn.Module, prefix: str) -> None:
-        paths: dict[str, Path | None] = {}
-        for own, parameter in module.named_parameters(prefix):
-            name = self._name_in_model(own).replace(".base_layer.", ".")
-            values = torch.empty(parameter.shape)
-            if ".lora_" not in name:
-                names = (name, name.removeprefix(self._prefix + "."))
-                file = self._shards.get(names[0], self._shards.get(names[1], "model.safetensors"))
-                paths[file] = paths.get(file) or self._find(file)
-                self._read(paths[file], names, values)
-            swap: Any = torch.utils.swap_tensors
-            swap(parameter, torch.nn.Parameter(values, parameter.requires_grad))
-
-    def _read(self, path: Path | None, names: tuple[str, str], into: torch.Tensor) -> None:
-        if path is not None:
-            with safe_open(path, "pt") as file:
-                for name in set(names) & set(file.keys()):
-                    if (stored := file.get_tensor(name)).shape == into.shape:
-                        into.copy_(stored)
-                        return
-        raise ValueError(f"{self._name}: its safetensors lack {names[0]} of the shape "
-                         f"{tuple(into.shape)}")

@@ -19,23 +19,34 @@ from starling._torch import shards
 
 _SAMPLES = 61  # entries of each frozen tensor that are watched for changes
 _SMALL_TENSOR_BYTES_MAX = 256 << 10
+_ATTACHED = "attached."  # and a number: the names of further modules
 _UNUSED_COPY = ".original_module."  # PEFT keeps it of each module that it trains whole
 
 
 class ModuleState(ModuleHooks):
-    """With `share_all`, every floating-point entry travels. `fixed` buffers count as frozen."""
+    """With `share_all`, every floating-point entry travels. `fixed` buffers count as frozen.
+
+    One of `others` that has nothing to train is an average, and travels as its original does.
+    """
 
     def __init__(self, module: torch.nn.Module, optimizer: Any, share_all: bool,
-                 fixed: Iterable[torch.Tensor] = ()) -> None:
+                 fixed: Iterable[torch.Tensor] = (), others: Iterable[torch.nn.Module] = ()
+                 ) -> None:
         self._module, self._optimizer = module, optimizer
+        self._parts = {"": module, **{f"{_ATTACHED}{i}.": one for i, one in enumerate(others)}}
         entries = self.entries()
         self.names = list(entries)
         self.shared, self.frozen, self.local, self.aliases = [], [], [], {}
-        self.has_adapter = len(getattr(module, "peft_config", ())) == 1
+        self._adapter = _trained_adapter(module)
+        self.has_adapter = self._adapter is not None
+        self._originals = self._find_originals(entries)
         self.configuration = configuration_of(module)
         self._borrowed: dict[str, torch.Tensor] = {}  # the other member's parameter, by name
         self._lends = False
-        constant = set(map(id, fixed))
+        self.not_in_start: list[str] = []
+        constant = {*map(id, fixed), *self._unregistered(entries)}
+        averages = tuple(prefix for prefix, part in self._parts.items()
+                         if prefix and not any(one.requires_grad for one in part.parameters()))
         first_with: dict[Any, str] = {}
         for name, tensor in entries.items():
             _require_plain(name, tensor)
@@ -45,7 +56,8 @@ class ModuleState(ModuleHooks):
             elif first != name:
                 self.aliases[name] = first
             elif isinstance(tensor, torch.nn.Parameter) or id(tensor) in constant:
-                (self.shared if tensor.requires_grad else self.frozen).append(name)
+                source = self._originals.get(name, name) if name.startswith(averages) else name
+                (self.shared if entries[source].requires_grad else self.frozen).append(name)
             else:
                 (self.shared if _can_be_averaged(tensor) else self.local).append(name)
         self.buffers = [name for name in self.shared
@@ -58,7 +70,32 @@ class ModuleState(ModuleHooks):
 
     def entries(self) -> dict[str, torch.Tensor]:
         """Looked up each time, because a module may replace its buffers."""
-        return dict(self._module.state_dict(keep_vars=True))
+        return {prefix + name: one for prefix, part in self._parts.items()
+                for name, one in part.state_dict(keep_vars=True).items()}
+
+    def _unregistered(self, entries: Mapping[str, Any]) -> list[int]:
+        """Constants that a module adds to its state dict, such as the scales of QLoRA."""
+        known = {_identity(one) for part in self._parts.values()
+                 for one in (*part.parameters(), *part.buffers())
+                 if not torch.nn.parameter.is_lazy(one) and one.layout == torch.strided}
+        return [id(one) for name, one in entries.items() if type(one) is torch.Tensor
+                and one.is_floating_point() and one.layout == torch.strided
+                and not name.endswith("_extra_state") and _identity(one) not in known]
+
+    def _find_originals(self, entries: Mapping[str, Any]) -> dict[str, str]:
+        """For entries of further modules: the earlier one with the same shape and last names."""
+        found: dict[str, str] = {}
+        earlier: dict[str, str] = {}
+        for prefix, part in self._parts.items() if len(self._parts) > 1 else ():
+            own = list(part.state_dict(keep_vars=True))
+            for name in own:
+                endings = (earlier.get(name.split(".", count)[-1]) for count in range(3))
+                original = next(filter(None, endings), None)
+                if original and getattr(entries[original], "shape", None) == getattr(
+                        entries[prefix + name], "shape", ()):
+                    found[prefix + name] = original
+            earlier = {**{name: prefix + name for name in own}, **earlier}
+        return found
 
     def read(self, names: list[str]) -> dict[str, Tensor]:
         entries = self.entries()
@@ -144,7 +181,7 @@ class ModuleState(ModuleHooks):
     def adapter_files(self, model: Mapping[str, Tensor], metadata: Mapping[str, str]
                       ) -> dict[str, bytes]:
         module: Any = self._module
-        config, = module.peft_config.values()
+        config = module.peft_config[self._adapter]
         saved = self._as_adapter({name: _as_torch(one) for name, one in model.items()})
         if sum(one.numel() for one in saved.values()) < sum(
                 model[name].array.size for name in self.shared if name not in self.buffers):
@@ -176,7 +213,8 @@ class ModuleState(ModuleHooks):
         return self._hashes[name]
 
     def layer_types(self) -> dict[str, list[str]]:
-        layers = dict(self._module.named_modules(remove_duplicate=False))
+        layers = {(prefix + name).rstrip("."): one for prefix, part in self._parts.items()
+                  for name, one in part.named_modules(remove_duplicate=False)}
         return {name: [one.__name__ for one in type(layers.get(name.rpartition(".")[0])).__mro__]
                 for name in self.shared}
 
@@ -191,6 +229,20 @@ class ModuleState(ModuleHooks):
         return {"config.json": json.dumps(settings, indent=2).encode()}
 
     def with_own_names(self, tensors: Mapping[str, Tensor]) -> Mapping[str, Tensor]:
+        entries = self.entries()
+        named = {name: one for name, one in self._with_adapter_names(tensors).items()
+                 if name in entries or not name.startswith(_ATTACHED)}
+        # A further module that the file lacks follows its original, or else keeps its values.
+        for name in self.shared if set(named) & set(entries) else ():
+            if name.startswith(_ATTACHED) and name not in named:
+                own, original = shards.whole(entries[name]), self._originals.get(name, "")
+                if original in named and own.equal(shards.whole(entries[original]).to(own)):
+                    named[name] = named[original]
+                else:
+                    named[name], self.not_in_start = to_tensor(own), [*self.not_in_start, name]
+        return named
+
+    def _with_adapter_names(self, tensors: Mapping[str, Tensor]) -> Mapping[str, Tensor]:
         if not self.has_adapter or set(self.shared) <= set(tensors):
             return tensors
         markers = {name: torch.empty(one.shape, device="meta")
@@ -202,7 +254,7 @@ class ModuleState(ModuleHooks):
     def _as_adapter(self, model: Mapping[str, torch.Tensor]) -> dict[str, torch.Tensor]:
         module: Any = self._module
         return dict(importlib.import_module("peft").get_peft_model_state_dict(
-            module, model, next(iter(module.peft_config)), save_embedding_layers=False))
+            module, model, self._adapter, save_embedding_layers=False))
 
     def changed_frozen(self) -> list[str]:
         changed = [name for name, sample in self._sample_frozen().items()
@@ -238,6 +290,16 @@ def _as_torch(tensor: Tensor) -> torch.Tensor:
         return torch.from_numpy(tensor.array)
     copy: torch.Tensor = to_torch(tensor)
     return copy
+
+
+def _trained_adapter(module: Any) -> str | None:
+    """That of a PEFT model, if it has just one. Others, such as DPO's reference, are frozen."""
+    names = list(getattr(module, "peft_config", ()))
+    if len(names) > 1:
+        trained = {part for name, one in module.named_parameters() if one.requires_grad
+                   for part in name.split(".")}
+        names = [one for one in names if one in trained]
+    return names[0] if len(names) == 1 else None
 
 
 def _smallest(sizes: Mapping[str, int]) -> list[str]:

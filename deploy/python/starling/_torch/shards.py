@@ -10,8 +10,10 @@ def is_sharded(tensor: Any) -> bool:
 
 
 def whole(tensor: Any) -> Any:
-    """All ranks must call it."""
-    return tensor.detach().full_tensor() if is_sharded(tensor) else tensor
+    """All ranks must call it. NCCL cannot gather shards that are offloaded to the processor."""
+    if not is_sharded(tensor):
+        return tensor
+    return tensor.detach().to(tensor.device_mesh.device_type).full_tensor()
 
 
 def sharded_like(values: Any, like: Any) -> Any:

@@ -10,6 +10,7 @@
 #include "actors/workloads/script/script_plug_ins.hpp"
 #include "deploy/experiments/sweep/variations.hpp"
 #include "deploy/library/extension/start_model.hpp"
+#include "deploy/library/state/script_code.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
 #include "deploy/server/api/url_query.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
@@ -30,13 +31,26 @@ T configured(messages::result<T, config_error> read) {
 
 /// A name is looked for in the code's folder first.
 std::string script_among_code(const submission& what) {
-  if (what.code.empty()) return fs::path(what.script).filename();
+  if (what.code.empty()) return source_of(what.script, what.module).name;
   const auto inside = fs::path(what.code) / what.script;
   const auto file = fs::is_regular_file(inside) ? inside : fs::path(what.script);
   std::string name = fs::relative(file, what.code);
   require(fs::is_regular_file(file) && !name.starts_with(".."),
           "--script: " + what.script + " is not a file in " + what.code);
   return name;
+}
+
+/// Sets `script` to the file of the module that the submission, or else its swarm file, names.
+void find_module(submission& what, run_plan& plan) {
+  if (what.module.empty()) what.module = plan.settings.value("script.module", "");
+  if (what.module.empty()) return;
+  const auto folder = !what.code.empty()                        ? fs::path(what.code)
+                      : plan.settings.contains("script.module") ? fs::path(what.file).parent_path()
+                                                                : fs::path();
+  if (what.script.empty()) what.script = fs::absolute(file_of_module(folder, what.module));
+  require(fs::exists(what.script) || fs::exists(fs::path(what.code) / what.script),
+          what.script + ": no such file; stewards approve the module's code, so it must be sent");
+  plan.settings["script.module"] = what.module;
 }
 
 bool is_run_id(const std::string& text) {
@@ -84,7 +98,7 @@ void inherit_data(const submission& what, const run_plan& trained, run_plan& pla
 }
 
 /// Sets the kind and the settings. Returns the file or folder that goes with the plan, if any.
-fs::path read_submission(const submission& what, run_plan& plan) {
+fs::path read_submission(submission& what, run_plan& plan) {
   const fs::path file = what.file;
   fs::path attached = file;
   plan.label = file.empty() ? "check" : fs::weakly_canonical(file).stem();
@@ -100,12 +114,14 @@ fs::path read_submission(const submission& what, run_plan& plan) {
     plan.kind = "statistics";
   } else {
     add_settings(plan, configured(parse_document_file(file, "a swarm file")), what.file);
+    find_module(what, plan);
     attached = what.code.empty() ? what.script : what.code;
     if (!attached.empty()) plan.kind = "client";
   }
   require(what.code.empty() || (plan.kind == "client" && fs::is_directory(attached)),
           "--code names a folder, and goes with a swarm file");
-  require(what.script.empty() || plan.kind == "client", "--script goes with a swarm file");
+  require((what.script.empty() && what.module.empty()) || plan.kind == "client",
+          "--script goes with a swarm file");
   require(attached.empty() || fs::exists(attached), attached.string() + ": no such file");
   return attached;
 }
@@ -201,8 +217,9 @@ run_plan researcher::first_plan(const submission& what, file_list& local) {
     plan.project = trained.plan.project;
     return plan;
   }
-  const auto attached = read_submission(what, plan);
-  if (!what.script.empty()) plan.settings["script.file"] = script_among_code(what);
+  auto found = what;
+  const auto attached = read_submission(found, plan);
+  if (!found.script.empty()) plan.settings["script.file"] = script_among_code(found);
   if (plan.kind == "evaluation")
     require_native_model(attached, notes_of_model(attached)["members"] != "python");
   if (plan.kind == "evaluation" && fs::exists(fs::path(what.file) / fetched_index)) {
@@ -213,10 +230,12 @@ run_plan researcher::first_plan(const submission& what, file_list& local) {
   if (plan.has_code() && fs::is_directory(attached)) {
     plan.files = files_in(attached);
     for (const auto& [name, hashes] : plan.files) local[fs::absolute(attached / name)] = hashes;
+  } else if (plan.has_code()) {
+    const auto source = source_of(found.script, found.module);
+    for (const auto& name : code_of_source(source))
+      plan.files[name] = local[source.folder / name] = hashes_of(source.folder / name);
   } else if (!attached.empty()) {
-    const std::string name = plan.has_code()             ? attached.filename()
-                             : plan.kind == "statistics" ? "program.onnx"
-                                                         : "model.safetensors";
+    const std::string name = plan.kind == "statistics" ? "program.onnx" : "model.safetensors";
     plan.files[name] = local[fs::absolute(attached)] = hashes_of(attached);
   }
   return plan;

@@ -22,10 +22,11 @@ struct submission {
   names tags{};
   std::string repeats{};        ///< Instead of `file`: a run, whose plan the rest overrides.
   std::size_t more_rounds = 0;  ///< With `repeats`: starts from its model, for so many rounds.
+  std::string module{};         ///< Instead of `script`: its name for `python -m`.
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(submission, file, code, sets, over, config, sites,
                                               minimum, script, start_from, project, tags, repeats,
-                                              more_rounds)
+                                              more_rounds, module)
 };
 
 /// A researcher's side of a federation, for one thread. A run is named by the start of its id.

@@ -244,6 +244,10 @@ std::string code_hash(const run_plan& plan) {
     if (one.value().is_string()) texts[one.key()] = one.value();
   }
   const auto script = plan.settings.value("script.file", json());
+  for (const auto* key : {"script.module", "script.arguments"}) {
+    // No name in `config` has an equals sign.
+    if (plan.settings.contains(key)) texts[std::string("=") + key] = plan.settings.at(key);
+  }
   auto files = plan.files;
   files.erase(start_model_file);
   return actors::sha256(
@@ -267,6 +271,10 @@ void review_code(const run_plan& plan, const site_dataset& data, plan_review& re
                            "data. That cannot stop it from hiding rows in its updates or files.\n"
                          : "It runs Python code that is NOT SANDBOXED: it can read and send "
                            "whatever this user can.\n";
+  if (plan.settings.contains("script.arguments"))
+    review.disclosure +=
+        "Its arguments, which are approved with it: " +
+        messages::printable(actors::as_text(plan.settings.at("script.arguments"))) + '\n';
   review.disclosure += "Read it in runs/" + plan.id + "/files. Approving also approves its hash, " +
                        code_hash(plan) + ", for this " +
                        (plan.project.empty() ? "researcher" : "project") + " and data set.\n";

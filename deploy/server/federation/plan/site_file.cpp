@@ -97,6 +97,7 @@ site_dataset read_dataset(const node& map, const std::filesystem::path& file) {
   in.read("epsilon", real<double>({0, 1000, true}), data.epsilon);
   in.read("version", text(64, false), data.version);
   in.read("catalogue", flag(), data.catalogue);
+  in.read("mounts", list(path(), 0, 256), data.mounts);
   in.read("columns", list(text(256, false), 1, 1000), data.columns);
   for (const std::string name :
        {"separator", "decimal", "header", "encoding", "sheet", "arrays", "reader"}) {
@@ -221,6 +222,12 @@ site_rules read_rules(const node& map, const std::filesystem::path& file, const 
   in.read("isolation", one_of<bool>({{"required", true}, {"off", false}}), rules.isolation);
   in.read("processes", whole<std::size_t>(8, 65'536), rules.processes);
   in.read("models", path(), rules.models);
+  in.read("mounts", list(path(), 0, 256), rules.mounts);
+  in.read("variables", list(text(4'096, false), 0, 256), rules.variables);
+  in.check("variables", [&] {
+    for (const auto& one : rules.variables)
+      require(!one.starts_with('='), "'" + one + "' has no name (accepted: NAME or NAME=VALUE)");
+  });
   double days = 0;
   in.read("retention_days", real<double>({0, 36'500}), days);
   rules.retention = static_cast<wall_time>(std::ceil(days * 86'400'000));

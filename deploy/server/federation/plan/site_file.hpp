@@ -18,7 +18,8 @@ struct site_dataset {
   json factors = json::array();  ///< As in `data.columns`.
   std::string variables;         ///< Its mapping, as text. Readers take it from the file.
   std::string version;
-  bool catalogue = false;  ///< Whether the hub learns its variables.
+  bool catalogue = false;                       ///< Whether the hub learns its variables.
+  std::vector<std::filesystem::path> mounts{};  ///< Where its symbolic links lead.
 };
 
 /// The defaults deny every run.
@@ -48,6 +49,8 @@ struct site_rules {
   site_grants projects;
   std::optional<names> datasets;  ///< This and `people` are for plans without a project.
   std::map<std::string, personal_limits> people;
+  std::vector<std::filesystem::path> mounts{};  ///< What isolated code may read besides.
+  names variables{};  ///< For isolated code: NAME=VALUE, or NAME for the site's own value.
 
   /// A project with a share of privacy has only private runs.
   [[nodiscard]] site_rules for_project(const std::string& name) const;

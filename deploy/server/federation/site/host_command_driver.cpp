@@ -219,10 +219,6 @@ fs::path ledger_of(const member& self, const std::string& dataset) {
 }
 
 names prepare_host(const run_task& task) {
-  fs::remove(task.folder() / "pid");
-  end_sandboxes(task.folder());
-  for (const auto* folder : {"out", "scratch", "sockets"}) remove_tree(task.folder() / folder);
-  fs::create_directories(task.folder() / "out");
   std::string script = "cd \"$0\"; export FLWR_TELEMETRY_ENABLED=0; ";
   for (const auto& one : keys()) {  // such a variable would change the approved plan
     if (const auto name = environment_name(one.path); std::getenv(name.c_str()) != nullptr)
@@ -237,7 +233,8 @@ names prepare_host(const run_task& task) {
         "_STARLING_SANDBOX=" +
         as_text({{"command", sandbox_of(task).command(task.folder())}, {"sockets", "../sockets"}}));
   if (task.plan.has_script())
-    variables.push_back(std::string("_STARLING_TABLE=../") + script_table_file);
+    variables.insert(variables.end(), {std::string("_STARLING_TABLE=../") + script_table_file,
+                                       "_STARLING_CODE=../files"});
   for (const auto* name : model_variables) {
     if (!task.rules.models.empty()) variables.push_back(name + ('=' + task.rules.models.string()));
   }

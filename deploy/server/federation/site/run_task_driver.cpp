@@ -5,6 +5,7 @@
 
 #include "actors/audit/encryption/sealed_records.hpp"
 #include "actors/federation/site/site_findings.hpp"
+#include "actors/system/process_memory_driver.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/process/run_process_driver.hpp"
 #include "deploy/programs/results/results_report.hpp"
@@ -12,6 +13,7 @@
 #include "deploy/server/federation/site/model_origin_driver.hpp"
 #include "deploy/server/federation/site/sandbox_driver.hpp"
 #include "deploy/server/federation/site/site_data_driver.hpp"
+#include "deploy/server/federation/site/working_folder_driver.hpp"
 #include "optimizers/programs/statistics/stored_factors.hpp"
 #include "transports/channel/now_driver.hpp"
 
@@ -19,31 +21,28 @@ namespace starling::deploy::federation {
 
 namespace {
 
-struct process_usage {
-  std::size_t processes = 0;
-  std::size_t resident_bytes = 0;
-};
-
-/// Of the processes that a file lists, and of all that they have started.
-void add_usage(const fs::path& list, process_usage& into) {
-  std::ifstream processes(list);
-  for (std::string id; processes >> id;) {
-    std::size_t pages = 0;
-    std::ifstream("/proc/" + id + "/statm") >> pages >> pages;
-    ++into.processes;
-    into.resident_bytes += pages * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
-    std::error_code ended;
-    for (fs::directory_iterator at("/proc/" + id + "/task", ended), end; !ended && at != end;
-         at.increment(ended))
-      add_usage(at->path() / "children", into);
+/// The run's host, and all that it has started.
+names processes_of_run(const run_task& task) {
+  names all;
+  if (std::string host; std::ifstream(task.folder() / "pid") >> host) all.push_back(host);
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    for (auto& child : actors::children_of_process(all[i])) all.push_back(std::move(child));
   }
+  return all;
 }
 
 std::optional<run_cause> exceeded_limit(const run_task& task) {
-  process_usage used;
-  if (task.rules.memory_mb > 0 || task.is_isolated()) add_usage(task.folder() / "pid", used);
-  if (task.is_isolated() && used.processes > task.rules.processes) return run_cause::process_limit;
-  if (task.rules.memory_mb > 0 && used.resident_bytes >> 20U > task.rules.memory_mb)
+  if (task.rules.memory_mb == 0 && !task.is_isolated()) return std::nullopt;
+  const auto all = processes_of_run(task);
+  if (task.is_isolated() && all.size() > task.rules.processes) return run_cause::process_limit;
+  const auto exceeds = [&](auto bytes_of) {
+    std::uint64_t bytes = 0;
+    for (const auto& one : all) bytes += bytes_of(one);
+    return bytes >> 20U > task.rules.memory_mb;
+  };
+  // The first is quick, but counts shared pages once for each process.
+  if (task.rules.memory_mb > 0 && exceeds(actors::resident_bytes) &&
+      exceeds(actors::proportional_bytes))
     return run_cause::memory_limit;
   return std::nullopt;
 }
@@ -97,25 +96,6 @@ std::map<std::string, std::uint64_t> sent_sums(const run_files& files) {
   return counts;
 }
 
-/// Moves what isolated code has written to `out`. Links are dropped: they would be followed outside
-/// the sandbox.
-void keep_written_files(const run_files& files) {
-  const auto written = files.folder / "scratch/out";
-  std::error_code unreadable;
-  for (const auto& entry : fs::recursive_directory_iterator(
-           written, fs::directory_options::skip_permission_denied, unreadable)) {
-    if (!fs::is_regular_file(entry.symlink_status())) continue;
-    const auto name = "out" / entry.path().lexically_relative(written);
-    if (files.cipher) {
-      files.write(name, read_file(entry));
-    } else {
-      make_folder((files.folder / name).parent_path());
-      fs::rename(entry, files.folder / name);
-    }
-  }
-  for (const auto* folder : {"scratch", "sockets"}) remove_tree(files.folder / folder);
-}
-
 json run_figures(const run_files& files) {
   const auto without_rounds = [](int depth, json::parse_event_t event, const json& value) {
     return depth != 1 || event != json::parse_event_t::key || value != "per_round";
@@ -154,13 +134,15 @@ site_events::host_ended run_host(const run_task& task, const run_files& files,
   if (order.begins_again && fs::remove(folder / "checkpoint"))
     see({run_event::kind::warning, {run_cause::began_again}});
   for (const auto& why : note_provenance(task)) see({run_event::kind::warning, why});
+  prepare_working_folder(task, files);
   run_process host(prepare_host(task), actors::child::lifetime::starting_thread);
   bool has_news = false;
   std::optional<run_cause> limit;
   for (messages::time_point due, measure_at; !host.status();) {
     if (!limit && transports::now() >= measure_at) {
+      const auto began = transports::now();
       limit = exceeded_limit(task);
-      measure_at = transports::now() + 20ms;
+      measure_at = transports::now() + 20ms + 10 * (transports::now() - began);
     }
     if (stop || limit) host->kill_group();
     run_process::wait_for_any(std::array{&host}, 50ms);
@@ -175,7 +157,7 @@ site_events::host_ended run_host(const run_task& task, const run_files& files,
     if (ended.seen.round > 0) due = transports::now() + 500ms;
   }
   end_sandboxes(folder);
-  keep_written_files(files);
+  keep_written_files(task, files);
   ended.sums = sent_sums(files);
   const auto ending = host.ending();
   ended.status = *host.status();

@@ -1,11 +1,14 @@
 #include "deploy/server/federation/site/sandbox_driver.hpp"
 
+#include <unistd.h>
 #include <csignal>
 #include <mutex>
 #include <set>
+#include <sstream>
 #include <thread>
 
 #include "actors/system/bounded_child_driver.hpp"
+#include "messages/text/listed.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy::federation {
@@ -20,11 +23,38 @@ constexpr const char* clean_start =
 constexpr const char* print_folders = R"(
 import sys
 sys.path = [one for one in sys.path if one]
-import importlib.util, json
+import importlib.util, json, site
 package = importlib.util.find_spec("starling") or sys.exit("it cannot import starling")
-print(json.dumps({"program": sys.executable, "folders": [
+print(json.dumps({"program": sys.executable, "user_base": site.getuserbase(), "folders": [
     sys.prefix, sys.base_prefix, *sys.path, *package.submodule_search_locations]}))
 )";
+
+constexpr const char* print_environment = R"(
+import sys
+sys.path = [one for one in sys.path if one]
+import ctypes, importlib.metadata, importlib.util, json, os
+def can_import(name):
+    try:
+        return name.isidentifier() and importlib.util.find_spec(name) is not None
+    except (ImportError, ValueError):
+        return False
+def gpus(library, prefix, count):
+    found = ctypes.c_int()
+    try:
+        driver = ctypes.CDLL(library)
+        getattr(driver, prefix + "Init")(0) or getattr(driver, prefix + count)(ctypes.byref(found))
+    except (OSError, AttributeError):
+        pass
+    return found.value
+names = {name for one in importlib.metadata.distributions() for name in (
+    one.read_text("top_level.txt") or (one.metadata["Name"] or "").replace("-", "_")).split()}
+print(json.dumps({"modules": sorted(filter(can_import, names)), "gpus": gpus(
+    "libcuda.so.1", "cu", "DeviceGetCount") + gpus("libamdhip64.so", "hip", "GetDeviceCount")}))
+)";
+
+/// With -L, only links that lead nowhere have the type l.
+constexpr const char* print_broken_links =
+    R"(timeout 45 find -L "$0" -type l 2>/dev/null | head -n 1000)";
 
 std::string output_of(const names& words) {
   actors::bounded_child child(words);
@@ -61,6 +91,25 @@ void require_hidden(const std::set<fs::path>& visible, const fs::path& secret) {
   }
 }
 
+/// Those of GPU drivers, and of LD_LIBRARY_PATH unless they hold one of `secrets`.
+std::vector<fs::path> driver_folders(const std::vector<fs::path>& secrets) {
+  std::vector<fs::path> all{"/sys/devices/virtual/kfd", "/sys/class/kfd", "/sys/module/amdgpu",
+                            "/sys/module/nvidia", "/sys/module/nvidia_uvm"};
+  const char* libraries = std::getenv("LD_LIBRARY_PATH");
+  std::istringstream entries(libraries != nullptr ? libraries : "");
+  for (std::string one; std::getline(entries, one, ':');) {
+    const auto is_shown = [&](const fs::path& secret) {
+      return !secret.empty() &&
+             lies_within(fs::weakly_canonical(secret), fs::weakly_canonical(one));
+    };
+    std::error_code unreadable;
+    if (one.starts_with('/') && fs::is_directory(one, unreadable) &&
+        std::ranges::none_of(secrets, is_shown))
+      all.push_back(fs::path(one).lexically_normal());
+  }
+  return all;
+}
+
 void add_mounts(const std::set<fs::path>& visible, names& words) {
   fs::path last;
   for (const auto& path : visible) {
@@ -75,19 +124,40 @@ void add_mounts(const std::set<fs::path>& visible, names& words) {
   }
 }
 
-void add_variables(const site_rules& rules, const fs::path& interpreter, names& words) {
+void add_variables(const site_rules& rules, const json& python, names& words) {
+  const fs::path interpreter = python.at("program").get<std::string>();
   std::map<std::string, std::string> variables{
       {"PATH", interpreter.parent_path().string() + ":/usr/local/bin:/usr/bin:/bin"},
       {"HOME", "/scratch"},
+      {"PYTHONUSERBASE", python.at("user_base")},
       {"TMPDIR", "/scratch"},
       {"USER", "starling"},
       {"LANG", "C.UTF-8"},
       {"HF_HUB_OFFLINE", "1"},
       {"FLWR_TELEMETRY_ENABLED", "0"},
       {"GLOO_SOCKET_IFNAME", "lo"}};
-  for (const auto* name : {"PYTHONPATH", "LD_LIBRARY_PATH", "CUDA_VISIBLE_DEVICES",
-                           "OMP_NUM_THREADS", "OPENBLAS_CORETYPE", "OPENBLAS_NUM_THREADS", "TZ"}) {
-    if (const char* value = std::getenv(name)) variables[name] = value;
+  const names passed{"PYTHONPATH",
+                     "PYTHONNOUSERSITE",
+                     "LD_LIBRARY_PATH",
+                     "CUDA_VISIBLE_DEVICES",
+                     "CUDA_DEVICE_ORDER",
+                     "HIP_VISIBLE_DEVICES",
+                     "ROCR_VISIBLE_DEVICES",
+                     "OMP_NUM_THREADS",
+                     "OPENBLAS_CORETYPE",
+                     "OPENBLAS_NUM_THREADS",
+                     "TZ"};
+  for (char** entry = ::environ; *entry != nullptr; ++entry) {
+    const std::string line = *entry;
+    const auto name = line.substr(0, line.find('='));
+    if (name != line &&
+        (name.starts_with("NCCL_") ||
+         std::ranges::count(passed, name) + std::ranges::count(rules.variables, name) > 0))
+      variables[name] = line.substr(name.size() + 1);
+  }
+  for (const auto& line : rules.variables) {
+    if (const auto equals = line.find('='); equals != line.npos)
+      variables[line.substr(0, equals)] = line.substr(equals + 1);
   }
   if (rules.cores > 0) variables["OMP_NUM_THREADS"] = std::to_string(rules.cores);
   for (const auto* name : model_variables) {
@@ -118,16 +188,21 @@ sandbox::sandbox(const fs::path& site, const site_file& file, const std::string&
                              "/etc/ssl/certs",
                              "/sys/devices/system",
                              interpreter_};
-  if (shows_data) visible.insert(data);
+  if (shows_data) {
+    visible.insert(data_ = data);
+    const auto& linked = file.datasets.at(dataset).mounts;
+    visible.insert(linked.begin(), linked.end());
+  }
+  visible.insert(rules.mounts.begin(), rules.mounts.end());
   if (!rules.models.empty()) visible.insert(rules.models);
   for (const auto& folder : python.at("folders"))
     visible.insert(fs::absolute(folder.get<std::string>()).lexically_normal());
-  for (const auto& secret :
-       {site, site / "member.key", file.compliance.key, file.compliance.passphrase})
-    require_hidden(visible, secret);
+  std::vector secrets{site, site / "member.key", file.compliance.key, file.compliance.passphrase};
   for (const auto& entry : file.datasets) {
-    if (entry.second.path != data || !shows_data) require_hidden(visible, entry.second.path);
+    if (entry.second.path != data || !shows_data) secrets.push_back(entry.second.path);
   }
+  for (const auto& folder : driver_folders(secrets)) visible.insert(folder);
+  for (const auto& secret : secrets) require_hidden(visible, secret);
   start_ = {"/bin/bash",
             "--norc",
             "-c",
@@ -153,7 +228,7 @@ sandbox::sandbox(const fs::path& site, const site_file& file, const std::string&
     start_.insert(start_.end(), {"--tmpfs", folder});
   }
   add_mounts(visible, start_);
-  add_variables(rules, interpreter_, start_);
+  add_variables(rules, python, start_);
 }
 
 names sandbox::with_mounts(const names& mounts) const {
@@ -173,10 +248,40 @@ names sandbox::command(const fs::path& run) const {
                       run / "scratch/home", "/scratch", "--chdir", run / "out"});
 }
 
-void sandbox::try_command(const names& words) const {
+std::string sandbox::output_inside(const names& words) const {
   auto all = with_mounts({"--chdir", "/tmp"});
   all.insert(all.end(), words.begin(), words.end());
-  recent_output_of(all);
+  return recent_output_of(all);
+}
+
+void sandbox::try_command(const names& words) const {
+  std::ignore = output_inside(words);
+}
+
+void sandbox::try_data() const {
+  std::istringstream links(output_inside({"/bin/sh", "-c", print_broken_links, data_}));
+  for (std::string link; std::getline(links, link);) {
+    std::error_code broken;
+    const auto target = fs::canonical(link, broken);
+    require(static_cast<bool>(broken),
+            link + " leads to " + target.string() +
+                ", which code would not see; add that to the data set's `mounts`");
+  }
+}
+
+std::string sandbox::compare_environment() const {
+  const names probe{interpreter_, "-c", print_environment};
+  const auto outside = parse_object(recent_output_of(probe));
+  const auto inside = parse_object(output_inside(probe));
+  names missing;
+  std::ranges::set_difference(outside.at("modules").get<names>(), inside.at("modules").get<names>(),
+                              std::back_inserter(missing));
+  require(missing.empty(), "isolated code cannot import " + messages::listed(missing));
+  require(inside.at("gpus") >= outside.at("gpus"), "isolated code sees " +
+                                                       inside.at("gpus").dump() + " of " +
+                                                       outside.at("gpus").dump() + " GPUs");
+  return std::to_string(inside.at("modules").size()) + " modules and " + inside.at("gpus").dump() +
+         " GPUs, as outside";
 }
 
 void end_sandboxes(const fs::path& run) {

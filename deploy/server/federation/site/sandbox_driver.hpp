@@ -21,13 +21,19 @@ class sandbox {
   [[nodiscard]] const std::string& interpreter() const { return interpreter_; }
   /// Rejects with the output of the command, or of bubblewrap, unless it succeeds inside.
   void try_command(const names& words) const;
+  /// Also rejects a data set with a symbolic link that leads somewhere only outside.
+  void try_data() const;
+  /// Rejects if the interpreter finds fewer modules or GPUs inside. Returns how many there are.
+  [[nodiscard]] std::string compare_environment() const;
 
  private:
+  [[nodiscard]] std::string output_inside(const names& words) const;
   [[nodiscard]] names with_mounts(const names& mounts) const;
 
   names start_;
   std::string interpreter_;
   std::size_t processes_;
+  fs::path data_;  ///< Empty: code does not see it.
 };
 
 /// Returns once no process of the run's sandboxes is left.

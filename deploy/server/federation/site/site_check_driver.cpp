@@ -108,17 +108,50 @@ std::string check_python(const fs::path& python) {
   return python.string();
 }
 
+/// One for each data set that code may use.
+std::vector<sandbox> sandboxes_of(const member& self, const site_file& file) {
+  std::vector<sandbox> all;
+  for (const auto& entry : file.grants()) {
+    if (std::ranges::count(entry.second.allow, "code") == 0) continue;
+    for (const auto& dataset : entry.second.datasets) all.emplace_back(self.folder, file, dataset);
+  }
+  return all;
+}
+
 std::string check_isolation(const member& self, const site_file& file) {
   if (!file.policy.isolation.value_or(false))
     return "OFF: code has all rights of this site; set `isolation: required`";
-  for (const auto& entry : file.grants()) {
-    if (std::ranges::count(entry.second.allow, "code") == 0) continue;
-    for (const auto& dataset : entry.second.datasets) {
-      const sandbox isolated(self.folder, file, dataset);
-      isolated.try_command({isolated.interpreter(), "-c", "import starling._isolation.guest"});
-    }
-  }
+  for (const auto& isolated : sandboxes_of(self, file))
+    isolated.try_command({isolated.interpreter(), "-c", "import starling._isolation.guest"});
   return "code runs under bubblewrap";
+}
+
+void check_code(const member& self, const site_file& file, check_list& list) {
+  if (!list.add("python", "set policy.python to the path of an interpreter that has starling",
+                [&] { return check_python(file.policy.python); }))
+    return;
+  const bool is_in_pod = std::getenv("KUBERNETES_SERVICE_HOST") != nullptr;
+  const bool works = list.add(
+      "isolation",
+      is_in_pod ? "the image needs bubblewrap 0.8 or later, as Containerfile.python has it. "
+                  "The pod needs hostUsers: false, and its container procMount: Unmasked "
+                  "and the type Unconfined for seccompProfile and appArmorProfile; the Pod "
+                  "Security levels baseline and restricted forbid that"
+                : "install bubblewrap 0.8 or later, and allow user namespaces: sysctl "
+                  "user.max_user_namespaces, and AppArmor's or the container's profile. "
+                  "Print a service's unit again",
+      [&] { return check_isolation(self, file); });
+  if (!works || !file.policy.isolation.value_or(false)) return;
+  const auto all = sandboxes_of(self, file);
+  if (all.empty()) return;
+  list.add("links", "edit site.yaml, or replace the link with a copy", [&] {
+    for (const auto& isolated : all) isolated.try_data();
+    return "none leads out of what code sees";
+  });
+  list.add("environment",
+           "add their folders to policy.mounts, and their variables to policy.variables; for CUDA, "
+           "load the module nvidia_uvm",
+           [&] { return all.front().compare_environment(); });
 }
 
 /// A misspelt person would keep all rights of the project.
@@ -228,20 +261,7 @@ std::vector<site_finding> check_site(const member& self, const std::string& stud
                ? verify_record(self.folder, "", {}).at("records").dump() + " entries"
                : "not begun";
   });
-  if (file.allows_code() &&
-      list.add("python", "set policy.python to the path of an interpreter that has starling",
-               [&] { return check_python(file.policy.python); })) {
-    const bool is_in_pod = std::getenv("KUBERNETES_SERVICE_HOST") != nullptr;
-    list.add("isolation",
-             is_in_pod ? "the image needs bubblewrap 0.8 or later, as Containerfile.python has it. "
-                         "The pod needs hostUsers: false, and its container procMount: Unmasked "
-                         "and the type Unconfined for seccompProfile and appArmorProfile; the Pod "
-                         "Security levels baseline and restricted forbid that"
-                       : "install bubblewrap 0.8 or later, and allow user namespaces: sysctl "
-                         "user.max_user_namespaces, and AppArmor's or the container's profile. "
-                         "Print a service's unit again",
-             [&] { return check_isolation(self, file); });
-  }
+  if (file.allows_code()) check_code(self, file, list);
   if (!file.policy.models.empty()) {
     list.add("models", "correct policy.models", [&] {
       require(fs::is_directory(file.policy.models),

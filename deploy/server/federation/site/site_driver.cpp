@@ -11,6 +11,7 @@
 #include "deploy/server/federation/site/sandbox_driver.hpp"
 #include "deploy/server/federation/site/site_data_driver.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
+#include "deploy/server/federation/site/working_folder_driver.hpp"
 #include "messages/codec/decode.hpp"
 #include "messages/text/printable.hpp"
 #include "messages/threads/thread_driver.hpp"
@@ -264,9 +265,10 @@ site_events::reviewed site::review(const site_effects::review& asked) {
   review_schema(plan, notes, known->file.datasets.at(plan.dataset));
   for (auto& column : columns_of_model(notes))
     done.review.terms.subjects.push_back(std::move(column));
+  for (auto& module : imports_of_plan(plan, folder.parent_path() / plan.id / "files"))
+    done.review.terms.subjects.push_back(std::move(module));
   try {
-    if (done.review.is_isolated)
-      sandbox(self_.folder, known->file, plan.dataset).try_command({"true"});
+    if (done.review.is_isolated) sandbox(self_.folder, known->file, plan.dataset).try_data();
   } catch (const std::exception& error) {
     log_(plan.id, 0, "warning: code cannot be isolated: " + messages::printable(error.what()));
     throw std::invalid_argument(
