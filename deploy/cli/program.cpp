@@ -73,10 +73,11 @@ int run_program(int count, char** arguments, const extensions& own) {
       "To get started, run `starling config quickstart -o my.yaml` and then `starling run "
       "my.yaml`. Run `starling help COMMAND` for the options of a command.\n"
       "Exit status: 0 success, 1 the operation failed, 2 invalid command line or input file.");
+  const auto words =
+      deploy::with_script_arguments(app, {arguments + std::min(count, 1), arguments + count});
+  if (!words) return deploy::refuse(words.error());
   try {
-    const auto words =
-        deploy::with_script_arguments(app, {arguments + std::min(count, 1), arguments + count});
-    app.parse(std::vector(words.rbegin(), words.rend()));
+    app.parse(std::vector(words->rbegin(), words->rend()));
   } catch (const CLI::ParseError& e) {
     if (e.get_exit_code() == static_cast<int>(CLI::ExitCodes::Success)) return app.exit(e);
     std::cerr << deploy::complaint_about(app, e);

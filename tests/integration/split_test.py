@@ -175,6 +175,27 @@ class Split(unittest.TestCase):
             (self.folder / "bad").write_bytes(damaged)
             self.assertIn("damaged", self.call("run", "swarm.yaml", "--resume=bad", status=2))
 
+    def test_hosts_evaluate_and_generate_with_their_own_parts(self):
+        fleet = self.fleet(2, 2, 6)
+        fleet.start()
+        self.finish(fleet)
+        trained = fleet.result("a")
+        saved = (self.folder / "a.checkpoint").read_bytes()
+        self.assertIn("it is a checkpoint", self.call("export", "a.checkpoint", "-o", "x",
+                                                      "--format=safetensors", status=2))
+        self.call("export", "a", "b", "--format=safetensors", "-o", "joined")
+        for name in fleet.names:
+            fleet.flags[name][:2] = ["--start-from", name]
+        fleet.start(more=["--set=split.train=false", "--set=split.prompt=The bee", "--threads=2",
+                          "--set=split.tokens=3", "--set=split.temperature=0"])
+        self.finish(fleet)
+        used = fleet.result("a")
+        self.assertEqual((used["rounds"], used["loss"], used["model_hash"]),
+                         (1, trained["loss"], trained["model_hash"]))
+        self.assertEqual(used["generated"] + "\n", self.call(
+            "generate", "joined", "--prompt=The bee", "--tokens=3", "--temperature=0"))
+        self.assertEqual((self.folder / "a.checkpoint").read_bytes(), saved)
+
     def test_the_benchmark_says_what_it_simulates(self):
         printed = self.call("bench", "scaling", "--group=speed,cores,memory", "--members=2",
                             "--width=64", "--tokens=4", "--rounds=1", "--json")

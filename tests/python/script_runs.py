@@ -32,8 +32,20 @@ class Folder:
 
     def words(self, *flags):
         data = ["--data", "patients=sites"] if self.names else []
-        return [PROGRAM, "run", "swarm.yaml", "--script", self.script, *data, "--json", "-",
-                *(f"--set={one}" if "=" in one and one[0] != "-" else one for one in flags)]
+        own = flags.index("--") if "--" in flags else len(flags)
+        return [PROGRAM, "run", "swarm.yaml", *self.launch(), *data, "--json", "-",
+                *(f"--set={one}" if "=" in one and one[0] != "-" else one for one in flags[:own]),
+                *flags[own:]]
+
+    def launch(self):
+        """`script` may have been replaced by the name of a module."""
+        return ["-m" if isinstance(self.script, str) else "--script", self.script]
+
+    def write(self, source):
+        """Makes this text the script."""
+        self.script = self.path / "train.py"
+        self.script.write_text(source)
+        return self
 
     def run(self, *flags, status=0):
         """A flag KEY=VALUE sets that key. Returns the result, and keeps stderr in `said`."""
@@ -60,7 +72,7 @@ class Folder:
                     + "hosts:\n  start_within: 5min\n", "hosts.yaml")
         data = [[]] * coordinator + [["--data", f"sites/{site}"] for site in self.names]
         running = [subprocess.Popen(
-            [PROGRAM, "node", "hosts.yaml", "--as", name, "--script", self.script, *own, "--quiet",
+            [PROGRAM, "node", "hosts.yaml", "--as", name, *self.launch(), *own, "--quiet",
              "--report", name, *flags], cwd=self.path, env=self.environment)
             for name, own in zip(fleet.names, data)]
         try:
@@ -101,8 +113,8 @@ class Folder:
                                          for one in json.loads(sites.lab("sites", "--json"))))
 
             def train(*flags):
-                run = sites.submit("--script", self.script, "--data", "patients", *flags,
-                                   file=self.path / "swarm.yaml")
+                run = sites.call("federation", "submit", "--as=lab", self.path / "swarm.yaml",
+                                 *self.launch(), "--data", "patients", *flags).split()[0]
                 for name in self.names:
                     consortium.until(lambda: sites.state(run)["state"] != "waiting"
                                      or run in sites.call("site", "pending", name))

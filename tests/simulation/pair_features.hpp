@@ -19,6 +19,11 @@ using feature = starling::actors::swarm_feature;
 /// Each is paired with every feature. The first two are also where two features meet.
 inline const std::vector<feature>& topologies = starling::actors::swarm_topologies;
 
+inline constexpr auto small_split_model =
+    "split.parts=2; split.tokens=2; swarm.nodes=14; model.kind=pretrained; "
+    "model.folder=tests/conformance/gpt2/model; data.kind=text; "
+    "data.path=tests/conformance/gpt2/text.txt; data.length=2; strategy.trainable=[]";
+
 inline const std::vector<feature> features_with_plug_ins{
     {"clients", "strategy.kind=process; strategy.command=[client]"},
     {"python", "clients=plain"},
@@ -33,6 +38,8 @@ inline const std::vector<feature> features_with_plug_ins{
      "swarm.nodes=14; model.kind=pretrained; model.folder=tests/conformance/gpt2/model; "
      "data.kind=text; data.path=tests/conformance/gpt2/text.txt; data.length=2; "
      "strategy.trainable=[]"},  // as above; split_run_test.cpp trains adapters
+    {"split_prompt", "split.prompt=The", small_split_model, effect::report},
+    {"split_untrained", "split.train=false", small_split_model},
     {"validation", "data.validation_fraction=0.2",
      "data.kind=csv; data.path=tests/conformance/tables/visits.csv; data.reader=3"},
     {"shared_search", "objective.shared=true", "objective.kind=function; strategy.kind=pso",

@@ -27,6 +27,7 @@ void leaf::start(time_point now, effects& out) {
 }
 
 void leaf::hear(const messages::letter& what, time_point now, effects& out) {
+  if (const auto r = std::exchange(called_, std::nullopt)) begin_round(*r, now, out);
   const auto* order = std::get_if<messages::start_round>(&what.what);
   const auto* snapshot = std::get_if<messages::model_snapshot>(&what.what);
   if (const auto* request = std::get_if<messages::request_update>(&what.what)) {
@@ -106,6 +107,7 @@ void leaf::forget_round() {
 }
 
 void leaf::wake(time_point now, effects& out) {
+  if (const auto r = std::exchange(called_, std::nullopt)) begin_round(*r, now, out);
   if (has_worker_answered(now)) begin_work(now, out);
   work_ahead(now);
   for (const auto& order : std::exchange(deferred_, {})) hear(order, now, out);
@@ -153,9 +155,19 @@ void leaf::hear_start(const messages::start_round& s, time_point now, effects& o
   renew(s.round);
   adopt(fragment ? parts.with(strategy_->parameters(), *model, before) : *model, before, out);
   if (s.round.value > plan_->last_round()) return timers_.stop_all();
-  enter(s.round);
+  // A script blocks for its whole round, and its host's checkpoint of the last one must not wait.
+  if (plan_->options.script.enabled() && plan_->root_elsewhere() && !out.reports.empty()) {
+    called_ = s.round;
+    out.again = true;
+    return;
+  }
+  begin_round(s.round, now, out);
+}
+
+void leaf::begin_round(round_number r, time_point now, effects& out) {
+  enter(r);
   mine_.parameters = {};  // only peers are asked for an earlier one
-  if ((has_firmware() || roster.drawn(id_, number_)) && delegate(now)) return;
+  if ((has_firmware() || plan_->roster().drawn(id_, number_)) && delegate(now)) return;
   if (begin_work(now, out)) save_if_resting(out);
 }
 

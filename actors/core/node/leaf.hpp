@@ -30,6 +30,7 @@ class leaf final : public participant {
 
  private:
   void hear_start(const messages::start_round& s, messages::time_point now, effects& out);
+  void begin_round(messages::round_number r, messages::time_point now, effects& out);
   void adopt(const messages::tensor& model, messages::round_number r, effects& out);
   /// The model after round `r`, which may have come as changes. None: it has been requested again.
   [[nodiscard]] std::optional<messages::tensor> unpack_model(const messages::tensor& sent,
@@ -48,6 +49,8 @@ class leaf final : public participant {
   std::unique_ptr<leaf_mask_stage> bucket_;  ///< Null without secure aggregation.
   /// The latest call and the latest model that came while a trainer actor was working ahead.
   std::vector<messages::letter> deferred_;
+  /// It begins this round once its report of the last one has left.
+  std::optional<messages::round_number> called_;
 };
 
 }  // namespace starling::actors

@@ -93,8 +93,8 @@ bool names_file(const CLI::App& command, std::span<const std::string> words) {
 
 }  // namespace
 
-std::vector<std::string> with_script_arguments(const CLI::App& program,
-                                               std::vector<std::string> words) {
+messages::result<std::vector<std::string>, std::string> with_script_arguments(
+    const CLI::App& program, std::vector<std::string> words) {
   const auto* command = &program;
   auto first = words.begin();
   for (; first != words.end(); ++first) {
@@ -113,7 +113,7 @@ std::vector<std::string> with_script_arguments(const CLI::App& program,
   try {
     words.push_back("--arguments=" + nlohmann::json(arguments).dump());
   } catch (const nlohmann::json::type_error&) {
-    throw CLI::ValidationError("--", "an argument of the script is not UTF-8");
+    return messages::failure{std::string("an argument after -- is not UTF-8")};
   }
   return words;
 }

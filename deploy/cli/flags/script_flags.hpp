@@ -19,9 +19,9 @@ struct script_flags {
 /// `-m` and `--arguments`.
 void add_launch_flags(CLI::App& command, std::string& module, std::string& arguments);
 /// The command line without the program's name. For a command that has `--arguments`, the words
-/// after `--` have become its value. Throws: CLI::ValidationError.
-std::vector<std::string> with_script_arguments(const CLI::App& program,
-                                               std::vector<std::string> words);
+/// after `--` have become its value.
+messages::result<std::vector<std::string>, std::string> with_script_arguments(
+    const CLI::App& program, std::vector<std::string> words);
 void add_script_flags(CLI::App& command, script_flags& into);
 /// For the commands that send a script to other machines.
 void add_include_flag(CLI::App& command, std::vector<std::string>& into);

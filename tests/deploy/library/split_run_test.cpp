@@ -172,3 +172,39 @@ TEST_CASE(
   }
   CHECK(sum / 3 > 1.05 * clean);
 }
+
+TEST_CASE("split: a prompt is continued for longer than a row, whatever the cut") {
+  const auto text_with = [](std::size_t parts, const model::options& kind, std::uint64_t seed) {
+    auto o = small_split(parts);
+    o.model = kind;
+    o.seed = seed;
+    o.split.prompt = "In a swarm";
+    o.split.tokens = 9;
+    return run_split(o).generated;
+  };
+  for (const auto& kind : {small_split(2).model, model::options(model::transformer_tiny{})}) {
+    const auto text = text_with(2, kind, 1);
+    CHECK(text.starts_with("In a swarm"));
+    CHECK(text.size() >= 10 + 9);
+    CHECK(text == text_with(3, kind, 1));
+    CHECK(text != text_with(2, kind, 2));
+  }
+}
+
+TEST_CASE("split: without training, one round evaluates the starting model") {
+  const support::scratch_folder folder;
+  auto o = small_split(2);
+  deploy::run_wishes saving;
+  saving.report = folder.path() / "run";
+  saving.on_news = [](const auto&) {};
+  deploy::whole_run training(o, {}, saving);
+  const auto trained = training.run({}).result;
+  REQUIRE(training.write_report());
+  o.split.train = false;
+  deploy::run_wishes starting;
+  starting.start_from = saving.report;
+  const auto used = run_split(o, starting);
+  CHECK(used.rounds == 1);
+  CHECK(used.loss == trained.loss);
+  CHECK(used.model == trained.model);
+}

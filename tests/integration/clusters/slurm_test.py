@@ -3,6 +3,7 @@
 import json
 import pathlib
 import re
+import shutil
 import urllib.request
 
 import runs
@@ -48,6 +49,26 @@ class Slurm(runs.Runs, runs.Workplace):
         record = json.loads((self.folder / "run.cluster/job.json").read_text())
         self.assertGreater(record["hosts"][0]["restarts"], 0)
         self.assertEqual(record["crashes"], 0)
+
+    def test_a_package_with_arguments_saves_the_swarm_s_best_model_through_a_kill(self):
+        shutil.copytree(ROOT / "tests/python/apps/project", self.folder / "project")
+        self.write("scripted.yaml", {**runs.SCRIPTED, "swarm": {"edition": 2, "nodes": 3},
+                                     "rounds": {"max": 12}})
+        self.call(*self.up_words("run", "--yes", "--detach", "--data", "sites/{host}.csv", "-m",
+                                 "project.train", "--include", "project/settings.json",
+                                 file="scripted.yaml"),
+                  "--", "--data", "{data}", "--out", "{output}", "--pause=0.7")
+        self.await_round("run", 3)
+        folder = (self.folder / "run.cluster/hosts/west").resolve()
+        self.tool("sh", "-c", 'for p in $(pgrep -x starling); do '
+                  '[ "$(readlink /proc/$p/cwd)" != "def test_a_host_that_is_killed_has_the_job_requeued(self):" ] || kill -9 $p; done', folder)
+        self.call("attach", "run")
+        losses = {one["round"]: one["loss"] for one in self.result("run")["per_round"]}
+        best = json.loads(self.tool("/usr/bin/python3", "-c", "import json, sys, torch; "
+                                    "best = torch.load(sys.argv[1]); del best['ema']; "
+                                    "print(json.dumps(best))", folder / "node-2/best.pt"))
+        self.assertAlmostEqual(best["loss"], losses[best["epoch"]], 6)
+        self.assertAlmostEqual(best["loss"], min(losses.values()), 6)
 
     def test_a_host_that_is_killed_has_the_job_requeued(self):
         rounds = ("--set", "rounds.max=24")

@@ -8,6 +8,7 @@ import os
 import re
 import shutil
 import socket
+import sys
 
 import consortium
 from consortium import ROOT, until
@@ -29,7 +30,7 @@ for _name, _act in dict(
         other=lambda: open("{site}/psychiatry.csv").read(),
         data=lambda: open("{site}/own.csv", "a"),
         models=lambda: open(os.environ["STARLING_MODELS"] + "/weights", "a"),
-        code=lambda: open(__file__, "a"),
+        code=lambda: open(__file__.replace("/out/", "/files/"), "a"),
         outside=lambda: open("{site}/../outside/written", "w"),
         tcp=lambda: socket.create_connection(("127.0.0.1", {port}), 5),
         unix=lambda: socket.socket(socket.AF_UNIX).connect("\\0{site}"),
@@ -130,6 +131,56 @@ class Isolation(consortium.Consortium):
                   "failed", "north: the run exceeds policy.processes")
         self.ends(self.start_code("client", "held = b'x' * 500_000_000" + wait), "failed",
                   "north: the run exceeds policy.memory_mb")
+
+    def test_forked_workers_count_their_shared_memory_once(self):
+        self.set_policy(memory_mb=700)
+        self.verified(self.start_code("script", "import multiprocessing, time\n"
+                                      "held = b'x' * 200_000_000\n"
+                                      "multiprocessing.get_context('fork').Pool(4).map("
+                                      "time.sleep, [1] * 4)"))
+
+    def test_a_script_has_its_modules_and_a_missing_one_is_named(self):
+        (self.folder / "helper.py").write_text("import os\nopen(os.path.dirname(__file__) + "
+                                               "'/beside.txt', 'w').close()")
+        run = self.start_code("script", "import helper")
+        self.verified(run)
+        self.assertTrue(list(self.folder.glob(f"north/runs/{run}*/out/beside.txt")))
+        self.ends(self.start_code("script", "import absent.part"), "failed", "(absent)")
+
+    def test_a_link_out_of_the_data_is_denied_until_it_is_mounted(self):
+        (self.folder / "scans").mkdir()
+        (self.folder / "scans/more").symlink_to(self.folder / "outside")
+        (self.folder / "scans/broken").symlink_to("nowhere")
+        data = {"path": "../scans", "kind": "pictures"}
+        self.grant("north", {}, more={"datasets": {"patients": data}})
+        self.assertIn("more leads to", self.call("site", "check", "north", status=1))
+        self.ends(self.submit("--script=script.py", file="code.yaml"), "denied", "site check")
+        self.grant("north", {}, more={"datasets": {"patients": {**data, "mounts": ["../outside"]}}})
+        self.assertRegex(self.call("site", "check", "north"), "links +ok")
+
+    def test_code_has_the_site_s_packages_libraries_and_variables(self):
+        packages = self.folder / "home/.local/lib/python{}.{}/site-packages".format(
+            *sys.version_info)
+        (packages / "edited-1.dist-info").mkdir(parents=True)
+        (packages / "edited-1.dist-info/METADATA").write_text("Name: edited\n")
+        (self.folder / "source").mkdir()
+        (self.folder / "source/edited.py").write_text("")
+        (packages / "edited.py").symlink_to(self.folder / "source/edited.py")
+        (self.folder / "outside/libown.so").write_text("")
+        self.environment.update(HOME=str(self.folder / "home"), NCCL_DEBUG="WARN", OWN="kept",
+                                LD_LIBRARY_PATH=f"{self.folder}/outside:{self.folder}")
+        self.set_policy(python="/usr/bin/python3")
+        self.assertIn("cannot import edited", self.call("site", "check", "north", status=1))
+        self.kill("north")
+        self.serve("north")
+        self.set_policy(python="/usr/bin/python3", mounts=["../source"], variables=["OWN", "B=c=d"])
+        self.assertRegex(self.call("site", "check", "north"), "environment +ok")
+        self.verified(self.start_code("script", f"""import os
+if "STARLING_MODELS" in os.environ:
+    import edited
+    open("{self.folder}/outside/libown.so")
+    assert [os.environ[one] for one in ("NCCL_DEBUG", "OWN", "B")] == ["WARN", "kept", "c=d"]"""))
+        self.assertNotIn("PrivateDevices", self.call("site", "unit", "north"))
 
     def test_a_client_continues_from_its_result_and_a_foreign_model_needs_approval(self):
         self.verified(first := self.start_code("client", "", "--config=rate=0.05"))

@@ -5,6 +5,9 @@ import starling
 
 config = starling.this_node().config
 ROWS = torch.randint(50, (9, 7), generator=torch.Generator().manual_seed(1))
+_IS_TARGET = torch.arange(6) < torch.tensor([6, 1, 0, 0, 4, 6, 2, 6, 1, 0, 3])[:, None]
+_MORE = torch.cat([ROWS, ROWS[:2].flip(1)]).clamp(min=1)
+PADDED = _MORE[:, :-1] * _IS_TARGET, _MORE[:, 1:].masked_fill(~_IS_TARGET, -100)
 
 
 def ends():
@@ -23,6 +26,8 @@ def block(_):
 
 
 def data():
+    if config.get("padded"):
+        return list(map(torch.utils.data.TensorDataset, *(one.split(7) for one in PADDED)))
     return [torch.utils.data.TensorDataset(one[:, :-1], one[:, 1:]) for one in ROWS.split(7)]
 
 

@@ -10,9 +10,10 @@ sys.path.append(str(APPS))
 import segment_script  # noqa: E402
 
 
-@pytest.mark.parametrize("rounds", [3, 4])  # of whole epochs, and not
-def test_lightning_at_one_node_equals_the_script_alone(tmp_path, rounds):
-    folder = Folder(tmp_path, "segment_script.py", [20], rounds={"max": rounds})
+@pytest.mark.parametrize("rounds, edition", [(3, 1), (4, 1), (3, 2)])  # of whole epochs, and not
+def test_lightning_at_one_node_equals_the_script_alone(tmp_path, rounds, edition):
+    folder = Folder(tmp_path, "segment_script.py", [20], rounds={"max": rounds},
+                    swarm={"edition": edition})
     folder.alone(STARLING_DATA="sites/north")
     alone = torch.load(tmp_path / "final-0.pt")
     folder.run("checkpoint.every=1", "checkpoint.path=saved", "rounds.until_loss_below=100")
@@ -54,3 +55,63 @@ def test_a_trainer_that_is_too_short_is_rejected(tmp_path):
     folder = Folder(tmp_path, "segment_script.py", [8])
     folder.run("strategy.local_steps=10", status=1)
     assert "stops after 12 steps, and 4 rounds need 40" in folder.said
+
+
+# Four classes, of which each node has two, and all validate on the same rows.
+TASK = """
+import lightning, starling, torch
+from lightning.pytorch import callbacks
+from torch.utils.data import DataLoader, TensorDataset
+place = starling.this_node()
+torch.manual_seed(0)
+def rows(y): return TensorDataset(torch.eye(4)[y] + 1 + 0.1 * torch.randn(len(y), 4), y)
+TEST, TRAIN = rows(torch.arange(80) % 4), rows(torch.arange(32) % 2 + 2 * place.number)
+class Task(lightning.LightningModule):
+    def __init__(self): super().__init__(); self.model = torch.nn.Linear(4, 4)
+    def training_step(self, batch, _=0):
+        return torch.nn.functional.cross_entropy(self.model(batch[0]), batch[1])
+    def validation_step(self, batch, _=0): self.log("val_loss", self.training_step(batch))
+    def configure_optimizers(self):
+        optimizer = torch.optim.SGD(self.parameters(), 0.5)
+        plateau = torch.optim.lr_scheduler.ReduceLROnPlateau(optimizer, patience=0, threshold=0.9,
+                                                             factor=0.8)
+        return {"optimizer": optimizer, "lr_scheduler": {"scheduler": plateau, "monitor": "val_loss"}}
+def say(what): print(what, "%.5f" % task.training_step(TEST.tensors))
+trainer = lightning.Trainer(logger=False, enable_progress_bar=False, max_epochs=4, callbacks=[OWN])
+starling.attach(trainer)
+trainer.fit(task := Task(), DataLoader(TRAIN, 2, shuffle=True), DataLoader(TEST, 80))
+say("module")
+task.load_state_dict(torch.load(trainer.checkpoint_callback.best_model_path)["state_dict"])
+say("checkpoint")
+torch.save(TEST.tensors, place.output_path + "/test.pt")
+"""
+AVERAGING = "callbacks.WeightAveraging(avg_fn=torch.optim.swa_utils.get_ema_avg_fn(0.9))"
+
+
+@pytest.mark.parametrize("edition, callback", [(2, ""), (2, AVERAGING), (1, AVERAGING)])
+def test_the_reported_loss_is_that_of_the_saved_model_and_of_lightning_s_own(tmp_path, edition,
+                                                                             callback):
+    if callback and not hasattr(lightning.pytorch.callbacks, "WeightAveraging"):
+        pytest.skip("this release has no WeightAveraging")
+    folder = Folder(tmp_path, "", swarm={"edition": edition, "nodes": 2})
+    folder.write(TASK.replace("OWN", callback))
+    result = folder.run("--report=run")
+    saved, (x, y) = saved_tensors(tmp_path / "run"), torch.load(tmp_path / "node-0/test.pt")
+    loss = torch.nn.functional.cross_entropy(x @ saved["model.weight"].T + saved["model.bias"], y)
+    assert result["loss"] == pytest.approx(float(loss), rel=1e-5)
+    assert folder.said.count(f"module {loss:.5f}") == 2
+    if edition == 1:
+        assert "a callback swaps in other weights" in folder.said
+        return
+    assert folder.said.count(f"checkpoint {loss:.5f}") == 2
+    saving = ("checkpoint.every=1", "checkpoint.path=saved")
+    folder.run(*saving, "rounds.max=2", "strategy.local_epochs=1")
+    resumed = folder.run(*saving, "strategy.local_epochs=1", "--resume=saved")
+    assert resumed["model_hash"] == result["model_hash"]
+
+
+def test_early_stopping_is_rejected_before_round_1(tmp_path):
+    folder = Folder(tmp_path, "", swarm={"nodes": 1})
+    folder.write(TASK.replace("OWN", "callbacks.EarlyStopping('val_loss')"))
+    assert not folder.run(status=1)
+    assert "EarlyStopping would stop one node" in folder.said

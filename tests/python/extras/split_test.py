@@ -1,6 +1,7 @@
 """PyTorch stages, against the unsplit model."""
 import contextlib
 import runpy
+import shutil
 import subprocess
 
 import peft
@@ -12,7 +13,7 @@ import starling
 from script_runs import APPS, PROGRAM, Folder
 from starling._torch.stage_unit import Unit
 
-ROWS = runpy.run_path(APPS / "split_script.py")["ROWS"]
+ROWS, PADDED = map(runpy.run_path(APPS / "split_script.py").get, ("ROWS", "PADDED"))
 Causal = transformers.AutoModelForCausalLM
 
 
@@ -28,14 +29,21 @@ def export(path, form, *runs):
     return out
 
 
-def saved_decoder(path, kind):
+#: What each needs besides the common sizes, and what sets it apart.
+DECODERS = {"gpt2": {"attn_pdrop": 0, "embd_pdrop": 0, "resid_pdrop": 0, "n_positions": 6},
+            "llama": {"tie_word_embeddings": True}, "mistral": {"sliding_window": 2},
+            "qwen2": {}, "qwen3": {}, "gemma": {}, "gemma2": {"sliding_window": 3}, "gpt_neox": {},
+            "phi3": {}, "mixtral": {"num_local_experts": 3}, "bloom": {},
+            "opt": {"dropout": 0, "ffn_dim": 24, "word_embed_proj_dim": 12}}
+
+
+def saved_decoder(path, kind, **more):
     torch.manual_seed(2)
-    own = ({"attn_pdrop": 0, "embd_pdrop": 0, "resid_pdrop": 0} if kind == "gpt2" else
-           {"intermediate_size": 24, "num_key_value_heads": 1, "head_dim": 8,
-            "tie_word_embeddings": kind == "llama"})
+    heads = {} if kind in ("gpt2", "gpt_neox", "bloom", "opt") else {
+        "intermediate_size": 24, "num_key_value_heads": 1, "head_dim": 8}
     model = Causal.from_config(transformers.AutoConfig.for_model(
         kind, vocab_size=50, hidden_size=16, num_hidden_layers=3, num_attention_heads=2,
-        initializer_range=0.2, **own))
+        initializer_range=0.2, pad_token_id=0, **heads, **DECODERS.get(kind, {}), **more))
     model.save_pretrained(path / "base", max_shard_size="10KB")
     return model
 
@@ -44,19 +52,82 @@ def loss_of(model, rows):
     return model(input_ids=rows, labels=rows).loss
 
 
-@pytest.mark.parametrize("kind", ["gpt2", "llama", "mistral", "qwen2", "qwen3"])
-def test_three_steps_equal_those_of_transformers(tmp_path, kind):
+def padded_loss_of(model, first, last):
+    """As the model computes it, but for the last target, which needs no position of its own."""
+    tokens, targets = (one[first:last] for one in PADDED)
+    mask = (targets != -100).long()
+    logits = model(input_ids=tokens, attention_mask=mask | (torch.arange(6) == 0)).logits
+    return torch.nn.functional.cross_entropy(logits.flatten(0, 1), targets.flatten())
+
+
+@pytest.mark.parametrize("kind", DECODERS)
+def test_three_steps_on_padded_rows_equal_those_of_transformers(tmp_path, kind):
     model = saved_decoder(tmp_path, kind)
-    result = two_stages(tmp_path, 3).run("--config=folder=base", "--report=run")
+    result = two_stages(tmp_path, 3).run("--config=folder=base", "--config=padded=true",
+                                         "--report=run")
     optimizer = torch.optim.SGD(model.parameters(), lr=0.5)
     for _ in range(3):
         optimizer.zero_grad()
-        loss_of(model, ROWS[:7]).backward()
+        padded_loss_of(model, 0, 7).backward()
         torch.nn.utils.clip_grad_norm_(model.parameters(), 0.5)
         optimizer.step()
     joined = Causal.from_pretrained(export(tmp_path, "transformers", "run"))
     torch.testing.assert_close(joined.state_dict(), model.state_dict(), atol=1e-5, rtol=0)
-    assert result["loss"] == pytest.approx(loss_of(model, ROWS[7:]).item(), abs=1e-5)
+    assert result["loss"] == pytest.approx(padded_loss_of(model, 7, 11).item(), abs=1e-5)
+
+
+@pytest.mark.parametrize("kind, settings, why", [
+    ("mixtral", {"output_router_logits": True}, "its auxiliary loss"),
+    ("opt", {"layerdrop": 0.1}, "skips blocks at random"),
+    ("gemma3n_text", {"vocab_size_per_layer_input": 50, "hidden_size_per_layer_input": 4,
+                      "num_kv_shared_layers": 0, "laurel_rank": 2}, "tensor")])
+def test_a_decoder_that_needs_more_between_its_blocks_is_rejected(tmp_path, kind, settings, why):
+    saved_decoder(tmp_path, kind, **settings)
+    with pytest.raises(ValueError, match=f"a {kind}, cannot be split: .*{why}"):
+        starling.split.Decoder(tmp_path / "base", 6)
+
+
+def test_padding_on_the_left_is_rejected(tmp_path):
+    saved_decoder(tmp_path, "llama")
+    model = starling.split.Decoder(tmp_path / "base", 3)
+    tokens, targets = torch.tensor([[0, 5, 6]]), torch.tensor([[-100, 6, 7]])
+    for inputs in tokens, {"input_ids": tokens + 1, "attention_mask": tokens.clamp(max=1)}:
+        with pytest.raises(ValueError, match="padding before a target"):
+            model._inputs(inputs, targets)
+    assert model._inputs(tokens + 1, targets).equal(tokens + 1)  # a prompt without a target
+
+
+def test_hosts_evaluate_and_continue_a_text_with_their_own_parts(tmp_path):
+    shutil.copytree(APPS.parents[1] / "conformance/gpt2/model", tmp_path / "base")
+    folder = two_stages(tmp_path, 3)
+    folder.names = [".", "."]
+    trained = folder.on_hosts("--config=folder=base")[0]
+    joined = Causal.from_pretrained(export(tmp_path, "transformers", "a", "b"))
+    for name in "ab":
+        (tmp_path / name).rename(tmp_path / f"trained-{name}")
+        (tmp_path / f"{name}.key").unlink()
+    fleet = folder.started_hosts(*(
+        ["--config=folder=base", f"--start-from=trained-{name}", "--set=split.train=false",
+         "--set=split.prompt=The", "--set=split.tokens=4", "--set=split.temperature=0"]
+        for name in "ab"))
+    with contextlib.closing(fleet):
+        assert fleet.wait() == {"a": 0, "b": 0}, fleet.log("a")
+        used = fleet.result("a")
+    assert (used["rounds"], used["loss"], used["model_hash"]) == (1, trained["loss"],
+                                                                  trained["model_hash"])
+    tokenizer = transformers.AutoTokenizer.from_pretrained(tmp_path / "base")
+    wanted = joined.generate(**tokenizer("The", return_tensors="pt"), max_new_tokens=4,
+                             do_sample=False)
+    assert used["generated"] == tokenizer.decode(wanted[0])
+
+
+def test_a_run_that_stops_early_has_the_parameters_of_its_last_round(tmp_path):
+    folder = two_stages(tmp_path, 200)
+    early = folder.run("rounds.until_loss_below=100")
+    assert early["rounds"] == 1
+    assert early["model_hash"] == folder.run("rounds.max=1")["model_hash"]
+    folder.environment["TMPDIR"] = str(tmp_path / "missing")  # the host then holds them itself
+    assert early["model_hash"] == folder.run("rounds.max=1")["model_hash"]
 
 
 def test_peft_loads_the_adapters_although_stage_0_trains_nothing(tmp_path):

@@ -1,3 +1,4 @@
+#include <deque>
 #include <fstream>
 #include <future>
 #include <optional>
@@ -70,6 +71,8 @@ class split_bench {
   }
 
  private:
+  static constexpr std::size_t repetitions = 5;
+
   /// At most ten parts, where the number of members allows that.
   static std::size_t parts_for(std::size_t members) {
     auto parts = std::min<std::size_t>(10, members);
@@ -113,23 +116,30 @@ class split_bench {
   }
 
   void add(std::size_t members, const char* basis, const std::vector<std::size_t>& cut,
-           const char* unit, double value, const char* limit_what, double limit) {
+           const char* unit, std::vector<double> values, const char* limit_what, double limit) {
     measurement row{"scaling",
                     {{"model", json_text("transformer")},
                      {"width", std::to_string(c_.width)},
                      {"members", std::to_string(members)},
                      {"basis", json_text(basis)}},
                     unit,
-                    {value},
+                    std::move(values),
                     limit_what,
                     limit};
     if (!cut.empty()) row.parameters.emplace_back("blocks", '[' + actors::cut_text(cut) + ']');
     out_.add(row);
   }
 
-  const measured_stages& times() {
-    if (!times_) times_ = measure_stages(swarm(2, 1));
-    return *times_;
+  /// Each repetition is a measurement of its own.
+  const measured_stages& times(std::size_t repetition = 0) {
+    while (times_.size() <= repetition) times_.push_back(measure_stages(swarm(2, 1)));
+    return times_[repetition];
+  }
+
+  static std::vector<double> repeated(const std::function<double(std::size_t)>& measure) {
+    std::vector<double> values;
+    for (std::size_t i = 0; i < repetitions; ++i) values.push_back(measure(i));
+    return values;
   }
 
   void speed(std::size_t members) {
@@ -137,7 +147,8 @@ class split_bench {
       return std::chrono::duration<double, std::milli>(of.forward + of.backward).count();
     };
     if (members == 1) {
-      return add(1, "measured", {}, "ms for one block and micro-batch", in_ms(times().block),
+      return add(1, "measured", {}, "ms for one block and micro-batch",
+                 repeated([&](auto i) { return in_ms(times(i).block); }),
                  "the same for the embedding and the output layer", in_ms(times().ends));
     }
     const auto pipelines = members / parts_for(members);
@@ -145,18 +156,26 @@ class split_bench {
     auto o = swarm(members, batch);
     o.emulate.bandwidth_bits_per_second = c_.megabits_per_second * 1'000'000;
     o.emulate.latency = std::chrono::microseconds(c_.latency_microseconds);
-    const double alone = unsplit_seconds(times(), batch * pipelines);
     const auto n = static_cast<double>(members);
-    const auto even = simulate_round(o, times());
-    add(members, "simulated", even.cut, "times as fast as one node", alone / even.seconds,
-        "computed: the nodes", n);
+    const auto speed_with = [&](std::optional<std::size_t> slow_part) {
+      return repeated([&](auto i) {
+        return unsplit_seconds(times(i), batch * pipelines) /
+               simulate_round(o, times(i), slow_part).seconds;
+      });
+    };
+    add(members, "simulated", simulate_round(o, times()).cut, "times as fast as one node",
+        speed_with({}), "computed: the nodes, each with one thread, as is the one node", n);
     if (pipelines > 1) return;
     simulated_round worst;
-    for (std::size_t part = 0; part < members; ++part)
-      worst =
-          std::ranges::max(worst, simulate_round(o, times(), part), {}, &simulated_round::seconds);
+    std::size_t worst_part = 0;
+    for (std::size_t part = 0; part < members; ++part) {
+      if (auto round = simulate_round(o, times(), part); round.seconds > worst.seconds) {
+        worst = std::move(round);
+        worst_part = part;
+      }
+    }
     add(members, "simulated", worst.cut, "times as fast with any one node at half speed",
-        alone / worst.seconds, "computed: the sum of the speeds", n - 0.5);
+        speed_with(worst_part), "computed: the sum of the speeds", n - 0.5);
   }
 
   void two_cores() {
@@ -171,17 +190,24 @@ class split_bench {
         seconds.push_back(result.per_round.at(i).seconds);
       return batch / median(seconds);
     };
-    // Two cores share caches and memory, so both are busy while the stages are timed.
-    auto beside = std::async(std::launch::async, measure_stages, split);
-    const auto predicted = simulate_round(split, measure_stages(split));
-    beside.get();
-    split.split.blocks = predicted.cut;
-    const double together = rate_of(run_swarm(split, {{"--threads=2"}}).front());
-    const auto apart = run_swarm(whole, {{"--threads=1"}, {"--threads=1"}});
-    add(2, "measured", predicted.cut, "micro-batches per second of two stages", together,
-        "two independent runs with one thread each", rate_of(apart[0]) + rate_of(apart[1]));
-    add(2, "simulated", predicted.cut, "micro-batches per second of two stages",
-        batch / predicted.seconds, "the measured figure", together);
+    std::vector<double> together, apart, predicted;
+    for (std::size_t i = 0; i < repetitions; ++i) {
+      // Two cores share caches and memory, so both are busy while the stages are timed.
+      auto beside = std::async(std::launch::async, measure_stages, split);
+      const auto timed = measure_stages(split);
+      beside.get();
+      const auto simulated = simulate_round(split, timed);
+      split.split.blocks = simulated.cut;
+      const auto both = run_swarm(whole, {{"--threads=1"}, {"--threads=1"}});
+      apart.push_back(rate_of(both[0]) + rate_of(both[1]));
+      together.push_back(rate_of(run_swarm(split, {{"--threads=2"}}).front()));
+      // The simulation gives a ratio to one node, so a real node calibrates it.
+      predicted.push_back(apart.back() / 2 * unsplit_seconds(timed, batch) / simulated.seconds);
+    }
+    add(2, "measured", *split.split.blocks, "micro-batches per second of two stages", together,
+        "two independent runs with one thread each", median(apart));
+    add(2, "simulated", *split.split.blocks, "micro-batches per second of two stages", predicted,
+        "the measured figure", median(together));
   }
 
   static double peak_of(const std::vector<run_result>& all) {
@@ -197,7 +223,7 @@ class split_bench {
     whole.checkpoint = {1, path("checkpoint")};
     peak_alone_ = peak_of(run_swarm(whole, {{"--threads=2"}}));
     add(1, "measured", {}, "MiB at the peak, with two threads and checkpoints",
-        *peak_alone_ / (1 << 20), "computed: one copy of the model", model_bytes / (1 << 20));
+        {*peak_alone_ / (1 << 20)}, "computed: one copy of the model", model_bytes / (1 << 20));
   }
 
   /// A process reaches its peak with far fewer micro-batches than a step may have.
@@ -222,14 +248,14 @@ class split_bench {
                        "checkpoint.path=" + path(name + ".checkpoint")});
     }
     add(members, "measured", *o.split.blocks, "% of one node's peak memory at the largest host",
-        100 * peak_of(run_swarm(o, hosts)) / alone, "computed: equal parts",
+        {100 * peak_of(run_swarm(o, hosts)) / alone}, "computed: equal parts",
         100 / static_cast<double>(o.split.parts));
   }
 
   const scaling_case& c_;
   bench_sink& out_;
   actors::passing_folder folder_;
-  std::optional<measured_stages> times_;
+  std::deque<measured_stages> times_;
   std::optional<double> peak_alone_;
 };
 

@@ -116,7 +116,7 @@ class Session:
         if self._fit is None:
             return None
         self.is_repeating = self._saved_in_submit is not None
-        Session.last_round = self.client.open_round if self.is_repeating else self._fit.number
+        Session.last_round = self._fit.number - self.is_repeating
         if not self.is_repeating:
             self.client.begin_round(self._fit.config)
         return Session.last_round

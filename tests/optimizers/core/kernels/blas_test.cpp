@@ -1,5 +1,6 @@
 #include "optimizers/core/kernels/blas.hpp"
 #include "messages/types/random.hpp"
+#include "optimizers/core/kernels/product_threads.hpp"
 
 #include <doctest/doctest.h>
 
@@ -61,5 +62,34 @@ TEST_CASE("a large layer takes the same step into other memory as in place") {
     for (float* to : {apart.data(), weights.data()})
       step_weights(s, -0.1F, deltas.data(), inputs.data(), weights.data(), to);
     CHECK(apart == weights);
+  }
+}
+
+TEST_CASE("a team of threads changes no bit of a layer's three products") {
+  using namespace starling::optimizers;
+  starling::messages::random_source random(1);
+  const auto drawn = [&](std::size_t count) {
+    std::vector<float> values(count);
+    for (float& one : values) one = static_cast<float>(random.normal());
+    return values;
+  };
+  for (const dense_shape& s : {dense_shape{129, 1'000, 331}, dense_shape{510, 256, 257}}) {
+    const auto x = drawn(s.examples * s.inputs), w = drawn(s.outputs * s.inputs),
+               d = drawn(s.examples * s.outputs);
+    std::size_t parts = 0;
+    const auto results_with = [&](std::size_t threads) {
+      const thread_team team{threads, [&](std::size_t count, const auto& part) {
+                               for (parts += count; count > 0;) part(--count);
+                             }};
+      const product_threads shared(team);
+      std::vector all{d, x, w};
+      add_layer_outputs(s, x.data(), w.data(), all[0].data());
+      layer_input_deltas(s, d.data(), w.data(), all[1].data());
+      add_weight_gradient(s, 0.5F, d.data(), x.data(), 1, all[2].data());
+      return all;
+    };
+    const auto alone = results_with(1);
+    for (const std::size_t threads : {2U, 3U, 7U}) CHECK((results_with(threads) == alone));
+    CHECK(parts >= 3 * 3 * 2);
   }
 }
