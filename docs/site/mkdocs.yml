@@ -319,5 +319,6 @@ nav:
           - docs/decisions/0057-schedulers.md
           - docs/decisions/0058-a-search-is-its-journal.md
           - docs/decisions/0059-one-schema-from-profiles.md
+          - docs/decisions/0060-a-script-runs-as-its-author-runs-it.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

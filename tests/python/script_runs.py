@@ -86,6 +86,8 @@ class Folder:
 
     def started_hosts(self, *flags):
         """Returns a fleet that has a host with one node for each list of flags. Close it."""
+        for key in self.path.glob("?.key*"):
+            key.unlink()
         fleet = hosts.Fleet(PROGRAM, self.path, [f"127.0.0.1:{port}" for port in
                                                  hosts.free_ports(len(flags))], nodes_each=1)
         sections = {**self.sections, "swarm": {"nodes": len(flags)},

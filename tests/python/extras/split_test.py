@@ -105,7 +105,6 @@ def test_hosts_evaluate_and_continue_a_text_with_their_own_parts(tmp_path):
     joined = Causal.from_pretrained(export(tmp_path, "transformers", "a", "b"))
     for name in "ab":
         (tmp_path / name).rename(tmp_path / f"trained-{name}")
-        (tmp_path / f"{name}.key").unlink()
     fleet = folder.started_hosts(*(
         ["--config=folder=base", f"--start-from=trained-{name}", "--set=split.train=false",
          "--set=split.prompt=The", "--set=split.tokens=4", "--set=split.temperature=0"]
