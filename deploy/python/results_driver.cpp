@@ -77,6 +77,13 @@ object table_of(const search_outcome& found) {
                   found.constraint_names, levels);
 }
 
+std::vector<std::uint32_t> numbers_of(const std::vector<messages::node_id>& nodes) {
+  std::vector<std::uint32_t> numbers;
+  numbers.reserve(nodes.size());
+  for (const auto node : nodes) numbers.push_back(node.value);
+  return numbers;
+}
+
 }  // namespace
 
 object object_of(const optimizers::variable_value& value) {
@@ -102,9 +109,7 @@ object dict_of(const run_result& r) {
   out.set("model_hash", r.model_hash);
   out.set("trace_hash", r.trace_hash);
   out.set("metrics", r.metrics);
-  std::vector<std::uint32_t> adversaries;
-  for (const auto node : r.adversaries) adversaries.push_back(node.value);
-  out.set("adversaries", adversaries);
+  out.set("adversaries", numbers_of(r.adversaries));
   std::vector<double> counted;
   for (const auto& one : r.counted.mean) counted.push_back(one.counted());
   out.set("counted", counted);
@@ -142,6 +147,7 @@ object dict_of(const run_result& r) {
   out.set("diagnosis", r.diagnosis);
   out.set("model_scope", r.model_scope);
   if (!r.generated.empty()) out.set("generated", r.generated);
+
   out.set("warnings", r.warnings);
   if (r.agreed)
     out.set("result_record",

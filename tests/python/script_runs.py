@@ -39,7 +39,7 @@ class Folder:
 
     def launch(self):
         """`script` may have been replaced by the name of a module."""
-        return ["-m" if isinstance(self.script, str) else "--script", self.script]
+        return ["--script" if str(self.script).endswith(".py") else "-m", self.script]
 
     def write(self, source):
         """Makes this text the script."""

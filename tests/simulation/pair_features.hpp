@@ -39,7 +39,7 @@ inline const std::vector<feature> features_with_plug_ins{
      "data.kind=text; data.path=tests/conformance/gpt2/text.txt; data.length=2; "
      "strategy.trainable=[]"},  // as above; split_run_test.cpp trains adapters
     {"split_prompt", "split.prompt=The", small_split_model, effect::report},
-    {"split_untrained", "split.train=false", small_split_model},
+
     {"validation", "data.validation_fraction=0.2",
      "data.kind=csv; data.path=tests/conformance/tables/visits.csv; data.reader=3"},
     {"shared_search", "objective.shared=true", "objective.kind=function; strategy.kind=pso",

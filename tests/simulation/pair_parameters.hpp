@@ -208,8 +208,8 @@ inline const std::vector<other_keys> keys_not_tried{
      "script.file script.python script.ranks script.data script.config script.answer_within "
      "script.adapters_only script.train data.name script.module script.arguments script.output "
      "script.divide_gpus script.wait_for_model script.share_attached"},
-    {"they shape the text of split.prompt; split_run_test.cpp generates",
-     "split.tokens split.temperature"},
+    {"it shapes the text of split.prompt; split_run_test.cpp generates", "split.temperature"},
+    {"it makes a run one round without a checkpoint; split_run_test.cpp tries it", "split.train"},
     {"the cut must not change the result; split_run_test.cpp checks that", "split.blocks"},
     {"it needs many examples; tests/integration/tables_test.py tries it", "strategy.scale_batch"},
     {"it needs large running statistics; bucket_words_test.cpp tries it",

@@ -52,11 +52,18 @@ messages::result<messages::tensor, std::string> read_flat_parameters(std::filesy
   return std::move(file->parameters);
 }
 
+/// A host's run folder then has only some weights, and the swarm file must describe the model.
+bool starts_from_own_parts(const swarm_options& options,
+                           const std::optional<std::filesystem::path>& path) {
+  return path && options.split.enabled() && !options.hosts.list.empty() &&
+         notes_of_model(*path).contains("cut");
+}
+
 }  // namespace
 
 swarm_options with_start_model(swarm_options options,
                                const std::optional<std::filesystem::path>& path) {
-  if (!path) return options;
+  if (!path || starts_from_own_parts(options, path)) return options;
   optimizers::adopt_start_folder(*path, options.model, options.data);
   if (const auto resolved = optimizers::resolve_pretrained(options.model); !resolved) {
     throw invalid_swarm("--start-from", resolved.error());
@@ -104,6 +111,7 @@ void start_from_model(const std::filesystem::path& path, const swarm_options& op
 
 std::string start_fingerprint(const swarm_options& options, const actors::plug_ins& own,
                               const std::optional<std::filesystem::path>& path) {
+  if (starts_from_own_parts(options, path)) return notes_of_model(*path)["part_of"];
   const bool personal = find_key("strategy.personal")->write(options).value_or("[]") != "[]";
   const bool clients =
       own.strategies && !std::holds_alternative<strategy::process>(options.strategy);
@@ -112,11 +120,6 @@ std::string start_fingerprint(const swarm_options& options, const actors::plug_i
     return {};
   }
   if (!path) return "sampled from the seed";
-  // A host may have only its own parts of a split model.
-  if (auto notes =
-          options.split.enabled() ? notes_of_model(*path) : std::map<std::string, std::string>();
-      notes.contains("cut"))
-    return notes["part_of"];
   if (options.split.enabled() || optimizers::transformers_folder_of(*path)) {
     return optimizers::pretrained_fingerprint(model::pretrained{.folder = *path}, {});
   }

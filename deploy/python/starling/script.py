@@ -262,9 +262,9 @@ def attach(model: Any, *state: Any, evaluate: Evaluate | None = None, share_all:
         return Node(client(model, state, evaluate, share_all))
     if isinstance(model, (list, dict)):
         return Node(clients.ArrayClient(model, state, evaluate))
-    for package, adapter, others in (("transformers", "hugging_face", ("accelerate", "peft", "trl")),
-                                     ("lightning", "lightning", ()),
-                                     ("pytorch_lightning", "lightning", ())):
+    for package, adapter, *others in (("transformers", "hugging_face", "accelerate", "peft", "trl"),
+                                      ("lightning", "lightning"),
+                                      ("pytorch_lightning", "lightning")):
         if (package, "Trainer") in bases:
             if link.place():
                 versions.require_supported(package, *others)

@@ -117,28 +117,27 @@ bool done_by_device(const matrix_product& what) {
 
 /// False where this thread is to do it alone.
 bool done_by_team(const matrix_product& p) {
-  // A multiple of the tiles of all kernels; and parts that are too large for the unpacked path.
-  constexpr std::size_t tile = 96, volume_min = 4 * unpacked_volume_max;
+  // By rows, in whole tiles of all kernels: OpenBLAS's sums for Haswell depend on a column's place.
+  // The parts are too large for the unpacked path.
+  constexpr std::size_t tile = 24, volume_min = 4 * unpacked_volume_max;
   const auto* const team = product_threads::team();
   if (team == nullptr) return false;
   const product_shape& s = p.shape;
-  const bool by_rows = s.rows > s.columns;
-  const std::size_t length = by_rows ? s.rows : s.columns, tiles = length / tile;
-  const auto parts = std::min({team->threads, tiles, s.rows * s.columns * s.depth / volume_min});
-  if (parts < 2 || std::min(s.rows, s.columns) == 1) return false;
+  const auto parts =
+      std::min({team->threads, s.rows / tile, s.rows * s.columns * s.depth / volume_min});
+  if (parts < 2 || s.columns == 1) return false;
+  const auto first_row = [&](std::size_t part) {
+    return part == parts ? s.rows : (part * s.rows / parts + tile / 2) / tile * tile;
+  };
   team->each(parts, [&](std::size_t part) {
-    const std::size_t first = part * tiles / parts * tile;
-    const std::size_t count =
-        (part + 1 == parts ? length : (part + 1) * tiles / parts * tile) - first;
-    const std::size_t row = by_rows ? first : 0, column = by_rows ? 0 : first;
+    const std::size_t row = first_row(part);
     cblas_sgemm(CblasRowMajor, p.a_transposed ? CblasTrans : CblasNoTrans,
-                p.b_transposed ? CblasTrans : CblasNoTrans, as_blas(by_rows ? count : s.rows),
-                as_blas(by_rows ? s.columns : count), as_blas(s.depth), p.scale,
+                p.b_transposed ? CblasTrans : CblasNoTrans, as_blas(first_row(part + 1) - row),
+                as_blas(s.columns), as_blas(s.depth), p.scale,
                 p.a + row * (p.a_transposed ? 1 : s.depth),
-                as_blas(p.a_transposed ? s.rows : s.depth),
-                p.b + column * (p.b_transposed ? s.depth : 1),
+                as_blas(p.a_transposed ? s.rows : s.depth), p.b,
                 as_blas(p.b_transposed ? s.depth : s.columns), p.adds ? 1 : 0,
-                p.c + row * s.columns + column, as_blas(s.columns));
+                p.c + row * s.columns, as_blas(s.columns));
   });
   return true;
 }

@@ -165,6 +165,7 @@ stored_model::stored_model(const std::vector<fs::path>& paths, bool needs_all_pa
     }
   }
   metadata_.erase("part_hash");
+  metadata_.erase("cut");
 }
 
 void stored_model::read(const parameter_block& block, std::span<float> into) const {

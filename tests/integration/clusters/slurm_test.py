@@ -42,6 +42,10 @@ class Slurm(runs.Runs, runs.Workplace):
         self.tool("srun", "--partition=urgent", f"--nodelist=n{host + 1}", "--exclusive", "true")
         until(lambda: self.restarts(report) > before)
 
+    def kill_host(self, folder):
+        self.tool("sh", "-c", 'for p in $(pgrep -x starling); do '
+                  '[ "$(readlink /proc/$p/cwd)" != "$0" ] || kill -9 $p; done', folder)
+
     def test_the_job_requeues_itself_before_its_time_limit(self):
         rounds = ("--set", "rounds.max=70")
         self.up_script("run", "--sbatch=--time=2", "--config", "pause=1", *rounds)
@@ -60,8 +64,7 @@ class Slurm(runs.Runs, runs.Workplace):
                   "--", "--data", "{data}", "--out", "{output}", "--pause=0.7")
         self.await_round("run", 3)
         folder = (self.folder / "run.cluster/hosts/west").resolve()
-        self.tool("sh", "-c", 'for p in $(pgrep -x starling); do '
-                  '[ "$(readlink /proc/$p/cwd)" != "def test_a_host_that_is_killed_has_the_job_requeued(self):" ] || kill -9 $p; done', folder)
+        self.kill_host(folder)
         self.call("attach", "run")
         losses = {one["round"]: one["loss"] for one in self.result("run")["per_round"]}
         best = json.loads(self.tool("/usr/bin/python3", "-c", "import json, sys, torch; "
@@ -75,8 +78,7 @@ class Slurm(runs.Runs, runs.Workplace):
         self.up("run", "--detach", "--set", "faults.work=500ms", *rounds)
         self.await_round("run", 4)
         folder = (self.folder / "run.cluster/hosts/north").resolve()
-        self.tool("sh", "-c", 'for p in $(pgrep -x starling); do '
-                  '[ "$(readlink /proc/$p/cwd)" != "$0" ] || kill -9 $p; done', folder)
+        self.kill_host(folder)
         self.call("attach", "run")
         self.assert_whole("run", self.one_process(*rounds), 24, was_disturbed=True)
 

@@ -167,7 +167,8 @@ class Process(Search):
             'echo "$4 -1"\n')
         words = ["run", "swarm.yaml", "--threads=1", "--set=objective.evaluations=60"]
         killed = subprocess.run(["sh", "-c", 'echo $$ > pid; exec "$@"', "sh", self.starling,
-                                 *words], cwd=self.folder, capture_output=True, timeout=120)
+                                 *words], cwd=self.folder, capture_output=True, timeout=120,
+                                env=hosts.clean_environment())
         self.assertEqual(killed.returncode, -signal.SIGKILL, killed.stderr)
         self.call(*words, "--resume=checkpoint", "--report=resumed")
         self.assertEqual(self.calls(), [str(n) for n in (*range(1, 57), *range(56, 61))])

@@ -75,7 +75,7 @@ class Task(lightning.LightningModule):
         optimizer = torch.optim.SGD(self.parameters(), 0.5)
         plateau = torch.optim.lr_scheduler.ReduceLROnPlateau(optimizer, patience=0, threshold=0.9,
                                                              factor=0.8)
-        return {"optimizer": optimizer, "lr_scheduler": {"scheduler": plateau, "monitor": "val_loss"}}
+        return [optimizer], [{"scheduler": plateau, "monitor": "val_loss"}]
 def say(what): print(what, "%.5f" % task.training_step(TEST.tensors))
 trainer = lightning.Trainer(logger=False, enable_progress_bar=False, max_epochs=4, callbacks=[OWN])
 starling.attach(trainer)

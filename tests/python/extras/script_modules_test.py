@@ -122,7 +122,8 @@ print("rate", schedule.get_last_lr())
 
 def test_an_overflow_of_a_fused_optimizer_leaves_scaffold_s_gradient_finite():
     model = nn.Linear(2, 1, bias=False)
-    optimizer, scaler = torch.optim.AdamW(model.parameters(), fused=True), torch.amp.GradScaler("cpu")
+    optimizer = torch.optim.AdamW(model.parameters(), fused=True)
+    scaler = torch.amp.GradScaler("cpu")
     client = TorchClient(model, [optimizer], None, False)
     client._join_run(None, 0, None)
     mean = {"weight": torch.zeros(1, 2).numpy()}
@@ -163,7 +164,8 @@ def rows(y): return np.eye(4)[y] + 1 + 0.1 * np.random.default_rng(0).normal(siz
 TEST, (x, y) = rows(np.arange(80) % 4), rows(np.arange(32) % 2 + 2 * me)
 model = keras.Sequential([keras.Input((4,)), keras.layers.Dropout(0.01), keras.layers.Dense(4)])
 model.compile(keras.optimizers.SGD(0.5, 0.2), keras.losses.SparseCategoricalCrossentropy(True))
-node = starling.attach(model, evaluate=lambda: {"examples": 80, "loss": model.evaluate(*TEST, verbose=0)})
+node = starling.attach(model, evaluate=lambda: {"examples": 80,
+                                                "loss": model.evaluate(*TEST, verbose=0)})
 for round in node.rounds():
     model.fit(x, y, epochs=10, verbose=0, shuffle=False)
     round.submit(examples=32)

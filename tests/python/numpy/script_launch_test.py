@@ -73,10 +73,10 @@ def test_provisioned_hosts_get_the_package_and_the_arguments(folder):
     shutil.rmtree(folder.path / "tool")
     running = [subprocess.Popen([folder.path / f"fleet/{name}/start.sh", *more], cwd=folder.path,
                                 env={**folder.environment, "STARLING": str(PROGRAM)})
-               for name, more in (("a", []), ("b", ["--", NOTES, "--data=swarm.yaml", "--data=sites"]))]
+               for name, more in (("a", []), ("b", ["--", NOTES, "--data=sites"]))]
     assert [one.wait(120) for one in running] == [0, 0]
     assert [json.loads(next(folder.path.glob(f"fleet/{name}/node-*/notes.json")).read_text())[
-        "arguments"] for name in "ab"] == [["x"], ["--data=swarm.yaml", "--data=sites"]]
+        "arguments"] for name in "ab"] == [["x"], ["--data=sites"]]
 
 
 @pytest.mark.parametrize("words, status, said", [
@@ -120,11 +120,12 @@ def test_code_after_submit_sees_the_aggregate_and_is_part_of_a_resumed_run(folde
 
 
 def test_a_loop_that_ends_with_submit_repeats_no_round(folder):
-    folder.write(PLAIN.replace("    weights[0] +=", "    print('round', round.number, 'of', "
-                               "node.number)\n    weights[0] +="))
+    folder.write(PLAIN + "assert rounds == ([3] if 'resumed' in sys.argv else [1, 2])")
+    folder.write("import sys; rounds = []\n" + folder.script.read_text().replace(
+        "    weights[0] +=", "    rounds.append(round.number)\n    weights[0] +="))
     folder.run("checkpoint.every=1", "checkpoint.path=saved", "rounds.max=2")
-    folder.run("checkpoint.every=1", "checkpoint.path=saved", "--resume=saved")
-    assert "round 3 of 0" in folder.said and "round 2 of 0" not in folder.said
+    folder.run("checkpoint.every=1", "checkpoint.path=saved", "--resume=saved", "--", "resumed")
+    assert "warning" not in folder.said
 
 
 def test_submit_at_the_end_of_an_inner_loop_still_waits(folder):
@@ -170,7 +171,8 @@ class Model:
     def get_weights(self): return {**self.tree, "b": {"c": self.tree["b"]["c"].copy()}}
     def set_weights(self, tree): self.tree = tree
 model = Model()
-node = starling.attach(model, evaluate=lambda: {"examples": 1, "loss": model.tree["b"]["c"][0] ** 2})
+node = starling.attach(model, evaluate=lambda: {"examples": 1,
+                                                "loss": model.tree["b"]["c"][0] ** 2})
 for round in node.rounds():
     first = model.tree["a"][0]
     model.tree["a"][0] = Pair(first.w + node.number, first.b - 1)

@@ -1,8 +1,8 @@
 """Lets a Lightning `Trainer` exchange its parameters between its own steps.
 
-A round that ends with an epoch is exchanged after its last batch, which a resumed run repeats, or in
-edition 1 when the next epoch starts. So a resumed run never begins with the end of an epoch of which
-it has seen no batch.
+A round that ends with an epoch is exchanged after its last batch, which a resumed run repeats, or
+in edition 1 when the next epoch starts. So a resumed run never begins with the end of an epoch of
+which it has seen no batch.
 """
 from __future__ import annotations
 

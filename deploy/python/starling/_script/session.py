@@ -88,7 +88,8 @@ class Session:
         with contextlib.suppress(ValueError, TypeError):
             if self.place["start_from"]:
                 options = self._local_members(None, lambda _text: None).options()
-                self.client.load(options["member"](self.place["number"]).decode(options["start"], 0))
+                member = options["member"](self.place["number"])
+                self.client.load(member.decode(options["start"], 0))
 
     def peek(self) -> dict[str, Any]:
         """Starts and restores the node if need be, and returns the next question unanswered."""

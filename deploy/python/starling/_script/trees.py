@@ -15,7 +15,7 @@ def _children(tree: Any) -> dict[Any, Any] | None:
     if isinstance(tree, (Mapping, list, tuple)):
         return dict(tree.items() if isinstance(tree, Mapping) else enumerate(tree))
     jax = sys.modules.get("jax")
-    if jax is None or tree is None or hasattr(tree, "__array__") or jax.tree_util.all_leaves([tree]):
+    if not jax or tree is None or hasattr(tree, "__array__") or jax.tree_util.all_leaves([tree]):
         return None
     found, _ = jax.tree_util.tree_flatten_with_path(tree, lambda one: one is not tree)
     return {jax.tree_util.keystr(path).strip(".[]'"): one for path, one in found}
