@@ -52,7 +52,7 @@ python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/.
 python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
 group python 3 "$python_paths" \
   "$(echo python3-{pytest,pandas,sklearn,torch,nbconvert,ipykernel,matplotlib})"
-group pytorch 25 "$python_paths|/scripts?/|^optimizers/(networks|datasets/text)/|^examples/gpt2/" ''
+group pytorch 35 "$python_paths|/scripts?/|^optimizers/(networks|datasets/text)/|^examples/gpt2/" ''
 group programs 6 \
   '^(tests/)?(optimizers/(programs|onnx)|actors/program)/|/programs/|/sources/|study' \
   "chromium libreadstat1 postgresql $(echo r-cran-{survival,haven,mass,sandwich} \

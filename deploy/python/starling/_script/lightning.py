@@ -70,9 +70,10 @@ class _Client(TorchClient):
 
     def undo_swap(self) -> None:
         """Callbacks may have swapped other weights in for this validation."""
-        judged, self._judged = self._judged, None
-        own = [] if judged is None else list(self.get_parameters({}))
-        if any(not np.array_equal(a, b, equal_nan=True) for a, b in zip(own, judged or ())):
+        judged: Any = self._judged
+        self._judged = None
+        own: list[Any] = [] if judged is None else list(self.get_parameters({}))
+        if any(not np.array_equal(a, b, equal_nan=True) for a, b in zip(own, judged or own)):
             self._swapped_in = [np.array(one) for one in own]
             self.load(judged)
             self.warn("a callback swaps in other weights, such as an average, which are not "

@@ -31,6 +31,10 @@ def _finite(metrics: Mapping[str, float]) -> dict[str, float]:
     return {name: min(max(value, -most), most) for name, value in metrics.items() if value == value}
 
 
+def _sample(values: Array, count: int = 1000) -> Array:
+    return values.reshape(-1)[::1 + values.size // count]
+
+
 class Session:
     """A process has at most one that has begun.
 
@@ -159,7 +163,7 @@ class Session:
             self.warn("a script has submitted the parameters that it received: train the very "
                       "model, list or dict that was passed to attach, and not a copy")
         elif examples and not self._has_submitted and self.place["nodes_here"] > 1:
-            sample = update[::1 + update.size // 100_000].tobytes()
+            sample = _sample(update, 100_000).tobytes()
             link.send({"do": "claim", "key": hashlib.sha256(sample).hexdigest(),
                        "text": "several nodes have sent the same update, so they train on the same "
                                "rows: give each its own with node.data_path, or node.index"})
@@ -256,9 +260,9 @@ class Session:
         """By samples. The tolerance allows for a cast to 16 bits."""
         own = named_tensors(self.client.get_parameters({}), "the model").values()
         other = named_tensors(self._member.decode(vector, sys.maxsize), "the model").values()
-        return any(a.is_float and not np.allclose(
-            *(one.array.reshape(-1)[::1 + a.array.size // 1000] for one in (a, b)),
-            rtol=0.01, atol=1e-6, equal_nan=True) for a, b in zip(own, other))
+        return any(a.is_float and not np.allclose(_sample(a.array), _sample(b.array), rtol=0.01,
+                                                  atol=1e-6, equal_nan=True)
+                   for a, b in zip(own, other))
 
     def _exchange_start(self, own: bytes, ranks: Ranks) -> bytes:
         question, payload = ranks.receive()

@@ -58,8 +58,10 @@ def _has_weights(one: Any) -> bool:
 def _saveable(one: Any) -> Any:
     if isinstance(one, torch.Tensor):
         holder = torch.nn.Module()
-        (holder.register_parameter if isinstance(one, torch.nn.Parameter)
-         else holder.register_buffer)("value", one)
+        if isinstance(one, torch.nn.Parameter):
+            holder.register_parameter("value", one)
+        else:
+            holder.register_buffer("value", one)
         return holder
     # Accelerate's loaders all have the method, but only some have a state.
     has_state = hasattr(one, "state_dict") and getattr(one, "use_stateful_dataloader", True)

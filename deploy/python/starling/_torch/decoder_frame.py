@@ -124,7 +124,7 @@ class Probe(Frame):
         with torch.random.fork_rng([]), torch.enable_grad():
             for one in self.parameters():
                 values = torch.from_numpy(np.zeros(one.shape, np.float32))  # untouched pages
-                torch.atleast_1d(values)[:8 if values.ndim > 1 else None].normal_()
+                (values[:8] if values.ndim > 1 else values).normal_()
                 swap: Any = torch.utils.swap_tensors
                 swap(one, torch.nn.Parameter(values))
             self._check()
