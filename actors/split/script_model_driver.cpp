@@ -47,9 +47,10 @@ made_stage script_model::make_stage(messages::node_id node, const optimizers::mo
     if (name != name.filename()) script->refuse("the names of files");
     offset += (files_[name] = got.bytes.substr(offset, file.at("size").get<std::size_t>())).size();
   }
+  made_stage made{nullptr, got.said.at("train"), got.said.at("held_out")};
   try {
-    return {make_script_stage(script, got.said, stages_), got.said.at("train"),
-            got.said.at("held_out")};
+    made.model = make_script_stage(script, got.said, stages_);
+    return made;
   } catch (const script_failure&) {
     throw;
   } catch (const std::runtime_error& why) {

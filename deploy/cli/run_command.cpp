@@ -124,7 +124,8 @@ const report_input& train(const run_arguments& a, const swarm_options& options, 
   settings.on_round = [&](const round_report& r) {
     if (logs_as_json()) set_log_context(r.run_id, a.host ? a.host->name : "", r.round);
     if (others != nullptr) others->closed(r);
-    if (!a.quiet && !options.program.enabled()) shown.on_round(r, options.rounds.max);
+    if (!a.quiet && !options.program.enabled())
+      shown.on_round(r, options.split.enabled() && !options.split.train ? 1 : options.rounds.max);
   };
   if (others != nullptr) others->begun(options, all.described());
   work_has_begun();

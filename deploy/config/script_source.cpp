@@ -21,7 +21,9 @@ std::filesystem::path path_of_module(std::string_view module) {
 
 bool script_source::is_installed() const {
   std::error_code missing;
-  return is_module && !exists(file(), missing);
+  if (!is_module || exists(file(), missing)) return false;
+  return std::ranges::none_of(std::filesystem::directory_iterator(folder / *name.begin(), missing),
+                              [](const auto& entry) { return entry.path().extension() == ".py"; });
 }
 
 bool is_module_name(std::string_view text) {

@@ -14,7 +14,8 @@ struct script_source {
   bool is_module = false;
 
   [[nodiscard]] std::filesystem::path file() const { return folder / name; }
-  /// A module without a file is left to the interpreter, which may have it installed.
+  /// A module whose package is not in `folder` is left to the interpreter, which may have it
+  /// installed.
   [[nodiscard]] bool is_installed() const;
 };
 

@@ -181,8 +181,7 @@ std::string hash_lines(const run_result& result, bool particles) {
     out += summary_line("record", sites_text(*result.agreed));
     out += summary_line("run id", printable(result.run_id));
   }
-  if (!result.generated.empty())
-    out += "  generated\n" + messages::printable_lines(result.generated) + '\n';
+
   if (!result.model_scope.empty()) out += summary_line("saved", printable(result.model_scope));
   if (!result.model_hash.empty()) {
     out += summary_line(particles ? "point hash" : "model hash", printable(result.model_hash));
@@ -382,7 +381,10 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
   if (const auto who = kept_out(result); !particles && !who.empty()) line("excluded", who);
   if (result.restarts > 0) line("restarts", grouped(result.restarts));
   if (result.peak_rss_bytes > 0) line("memory", peak_memory_text(result));
-  return out + hash_lines(result, particles);
+  out += hash_lines(result, particles);
+  return result.generated.empty()
+             ? out
+             : out + "generated:\n" + messages::printable_lines(result.generated) + '\n';
 }
 
 }  // namespace starling::deploy

@@ -109,7 +109,13 @@ std::string no_such_command(const CLI::App& above, const std::string& word) {
 std::string complaint_about(const CLI::App& program, const CLI::ParseError& error) {
   const auto& command = innermost(program);
   const bool nothing_typed = &command == &program && command.remaining().empty();
+  const auto has = [&](const char* flag) {
+    const auto* option = command.get_option_no_throw(flag);
+    return option != nullptr && option->count() > 0;
+  };
+  const bool may_be_for_script = (has("--script") || has("--module")) && !has("--arguments");
   return "starling: " + why_wrong(command, error) + '\n' +
+         (may_be_for_script ? "hint: the script's own arguments follow --\n" : "") +
          (nothing_typed ? first_steps : "Try: " + full_name(command) + " --help\n");
 }
 

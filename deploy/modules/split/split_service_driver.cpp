@@ -77,6 +77,10 @@ class split_service final : public run_service {
         {.known = actors::run_context::stage::run, .host = wishes.host ? wishes.host->name : ""});
     // Stages move between threads, each of whose heaps would keep the activations that they free.
     messages::tensor_pool().advise(actors::huge_page_advice());
+    if (!o.split.train && !wishes.start_from)
+      wishes.tell(run_news::kind::remark,
+                  "split: without --start-from, this evaluates the model as a training would begin "
+                  "with it");
     auto inputs = own.split ? *own.split : actors::split_inputs();
     inputs.start = wishes.start_from.value_or("");
     inputs.threads = wishes.virtual_time  ? 1

@@ -86,7 +86,8 @@ def test_provisioned_hosts_get_the_package_and_the_arguments(folder):
     (["--script", "tool/inner/__main__.py", "--set=script.module=other"], 2, "is not the module"),
     (["-m", "tool.inner", "--", "{data}"], 1, "stands for nothing; add --data"),
     (["-m", "tool.inner", "--", b"\xff"], 2, "not UTF-8"),
-    (["-m", "tool.inner", "stray"], 2, "stray")])
+    (["-m", "tool.inner.shard"], 2, "no such file"),
+    (["-m", "tool.inner", "--lr", "1"], 2, "own arguments follow --")])
 def test_a_wrong_launch_is_explained(folder, words, status, said):
     as_package(folder)
     done = subprocess.run([PROGRAM, "run", "swarm.yaml", *words], cwd=folder.path, text=True,
@@ -144,6 +145,7 @@ def test_attach_returns_with_the_starting_model(folder, edition):
 
 @pytest.mark.parametrize("source, flags, said", [
     (PLAIN, ("--config=lr=1",), "have no effect: lr"),
+    (PLAIN, ("--", "{dta}"), "did you mean {data}?"),
     (PLAIN, ("script.data=[swarm.yaml]",), "has not asked for its node's data"),
     (PLAIN.replace(" + node.number", ""), (), "have sent the same update"),
     (PLAIN + "    numpy.save('best.npy', weights)", (), "several nodes write best.npy"),

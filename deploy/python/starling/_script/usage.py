@@ -1,6 +1,7 @@
 """What a script uses of its node: its arguments, its data and settings, and the files it writes."""
 from __future__ import annotations
 
+import difflib
 import functools
 import os
 import re
@@ -10,7 +11,8 @@ from typing import Any, Callable, Mapping
 
 from starling._script import link
 
-_PLACEHOLDER = re.compile(r"(?<!\$)\{(\{)?(data|output|number|nodes|index|count|seed)\}(?(1)\})")
+_NAMES = ("data", "output", "number", "nodes", "index", "count", "seed")
+_PLACEHOLDER = re.compile(r"(?<!\$)\{(\{)?(\w+)\}(?(1)\})")
 _FILES_MAX = 1000
 
 asked_for: set[str] = set()  # "data" and "config"
@@ -29,6 +31,11 @@ def output_folder(place: Mapping[str, Any]) -> str:
 def arguments(place: Mapping[str, Any]) -> list[str]:
     def value(found: re.Match[str]) -> str:
         name = found[2]
+        if name not in _NAMES:
+            for near in difflib.get_close_matches(name, _NAMES, 1, 0.75):
+                link.send({"do": "warn", "text": f"the script gets {found[0]} as it is; did you "
+                                                 f"mean {{{near}}}?"})
+            return found[0]
         if found[1]:
             return f"{{{name}}}"
         if name == "data" and place["data_path"] is None:

@@ -1,6 +1,7 @@
 #include "deploy/server/federation/plan/site_file.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 
 #include "actors/program/part/site_policy.hpp"
@@ -225,8 +226,12 @@ site_rules read_rules(const node& map, const std::filesystem::path& file, const 
   in.read("mounts", list(path(), 0, 256), rules.mounts);
   in.read("variables", list(text(4'096, false), 0, 256), rules.variables);
   in.check("variables", [&] {
-    for (const auto& one : rules.variables)
-      require(!one.starts_with('='), "'" + one + "' has no name (accepted: NAME or NAME=VALUE)");
+    for (const auto& one : rules.variables) {
+      const auto name = one.substr(0, one.find('='));
+      const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
+      require(!name.empty() && std::ranges::all_of(name, fits),
+              "'" + one + "' is no variable (accepted: NAME or NAME=VALUE)");
+    }
   });
   double days = 0;
   in.read("retention_days", real<double>({0, 36'500}), days);

@@ -194,6 +194,10 @@ sandbox::sandbox(const fs::path& site, const site_file& file, const std::string&
     visible.insert(linked.begin(), linked.end());
   }
   visible.insert(rules.mounts.begin(), rules.mounts.end());
+  for (const auto* mounts : {&rules.mounts, &file.datasets.at(dataset).mounts}) {
+    for (const auto& one : *mounts)
+      require(fs::exists(one), "mounts: " + one.string() + " does not exist");
+  }
   if (!rules.models.empty()) visible.insert(rules.models);
   for (const auto& folder : python.at("folders"))
     visible.insert(fs::absolute(folder.get<std::string>()).lexically_normal());

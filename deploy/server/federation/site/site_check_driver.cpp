@@ -130,6 +130,17 @@ void check_code(const member& self, const site_file& file, check_list& list) {
   if (!list.add("python", "set policy.python to the path of an interpreter that has starling",
                 [&] { return check_python(file.policy.python); }))
     return;
+  const auto check_mounts = [&] {
+    for (const auto& one : file.policy.variables)
+      require(one.find('=') != one.npos || std::getenv(one.c_str()) != nullptr,
+              "variables: " + one + " is not set here");
+    return sandboxes_of(self, file).empty() ? "code may use no data set"
+                                            : "they show no secret of the site";
+  };
+  if (file.policy.isolation.value_or(false) &&
+      !list.add("mounts", "correct mounts, variables or models in site.yaml, or move the folder",
+                check_mounts))
+    return;
   const bool is_in_pod = std::getenv("KUBERNETES_SERVICE_HOST") != nullptr;
   const bool works = list.add(
       "isolation",
