@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 """A federation beside Flower's deployment runtime and FLARE: measure.py STARLING [CASE]…
 
-The cases are starling, direct, flower, flare, scripts, isolation, history and endurance. STARLING's
-build needs the Python package. Everything runs in a network namespace that has only loopback.
+The cases are starling, direct, flower, flare, scripts, script_rounds, isolation, history and
+endurance. STARLING's build needs the Python package. Everything runs in a network namespace that
+has only loopback.
 """
 import http.client
 import json
@@ -125,7 +126,9 @@ class Cases(Consortium):
         self.measure(lambda size, rounds: self.run_program(
             "flwr", "run", "apps/flower", "own", "--stream", "-c", f"size={size} rounds={rounds}"))
 
-    def case_scripts(self):
+    def case_script_rounds(self):
+        """Without an edition, so that it also takes the program of an earlier release."""
+        (self.folder / "code.yaml").write_text("data: {name: patients}\n")
         self.found(SITES, isolation="off")
 
         def submit(size, rounds, *flags):
@@ -136,6 +139,9 @@ class Cases(Consortium):
         self.approve(first := submit(1, 1), *SITES)
         self.ends(first)
         self.large_rounds(lambda *shape: submit(*shape, "--wait"))
+
+    def case_scripts(self):
+        self.case_script_rounds()
         for name in list(self.processes):
             self.kill(name)
         print("  FLARE's Client API:")

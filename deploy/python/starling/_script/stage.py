@@ -39,7 +39,7 @@ def _weight_of(examples: Sequence[Any]) -> int:
 
 
 def _return_free_memory() -> None:
-    """The C library would keep that of the gradients, while the host needs some."""
+    """The C library would keep what gradients and temporary tensors have used."""
     getattr(ctypes.CDLL(None), "malloc_trim", lambda _: None)(0)
 
 
@@ -256,6 +256,8 @@ class Stage:
 
     def _step(self, line: Line, _: Array) -> None:
         for unit in self._units:
+            if unit.size >= 1 << 20:  # aligned blocks of such sizes leave holes that none fits into
+                _return_free_memory()
             unit.step(line["factor"])
         _answer()
 
