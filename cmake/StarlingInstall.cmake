@@ -74,7 +74,8 @@ install(FILES
 
 # Programs to begin with. They are no documents, which small systems leave out when they install.
 set(starling_examples ${CMAKE_INSTALL_DATADIR}/starling/examples)
-set(starling_projects "/examples/(project|own_program|codec|topics|embedding|module|programs)(/|$)")
+set(starling_projects
+  "/examples/(project|own_program|codec|topics|embedding|module|programs|trainer)(/|$)")
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/ DESTINATION ${starling_examples}
   FILES_MATCHING PATTERN "*.cpp" PATTERN "*.hpp" REGEX "${starling_projects}"
     PATTERN "jobs" EXCLUDE PATTERN "__pycache__" EXCLUDE)

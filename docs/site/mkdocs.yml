@@ -55,6 +55,7 @@ nav:
       - docs/guides/installing.md
       - docs/guides/getting-started.md
       - docs/guides/tutorial.md
+      - docs/guides/cpp-tutorial.md
       - docs/guides/concepts.md
       - docs/guides/choosing.md
       - docs/troubleshooting.md
@@ -107,6 +108,7 @@ nav:
       - Devices:
           - docs/guides/firmware.md
           - docs/guides/boards.md
+          - docs/guides/radio.md
           - docs/guides/lorawan.md
           - docs/guides/continual.md
           - docs/guides/ros.md
@@ -115,6 +117,7 @@ nav:
           - docs/reference/swarm-file.md
           - docs/reference/limits.md
           - docs/reference/metrics.md
+          - docs/reference/aggregation.md
           - docs/reference/privacy-accounting.md
           - docs/reference/agents.md
           - docs/reference/browser-agent.md
@@ -320,5 +323,6 @@ nav:
           - docs/decisions/0058-a-search-is-its-journal.md
           - docs/decisions/0059-one-schema-from-profiles.md
           - docs/decisions/0060-a-script-runs-as-its-author-runs-it.md
+          - docs/decisions/0061-boards-share-a-channel.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -12,10 +12,10 @@ import consortium
 
 FILES = sorted(str(path.relative_to(ROOT)) for path in ROOT.glob("examples/**/*.yaml"))
 # These are not for `starling run` alone. The group `firmware` runs c_agent, and consumer_test.py
-# builds the programs of the last two.
+# builds the programs of module, own_program and trainer.
 ELSEWHERE = tuple(f"examples/{name}/" for name in (
     "attacks", "c_agent", "federation", "flchain", "flower", "study", "module", "own_program",
-    "scripts"))
+    "scripts", "trainer"))
 ELSEWHERE += ("examples/split/lora.yaml",)  # in the group `pytorch`
 FLAGS = {
     **{f"examples/{name}.yaml": SMALLER_MODEL
