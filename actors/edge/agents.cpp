@@ -1,6 +1,7 @@
 #include "actors/edge/agents.hpp"
 
 #include "actors/core/plan/registry.hpp"
+#include "actors/edge/gateway/radio_link_actor.hpp"
 #include "actors/edge/gateway/stand_in.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "optimizers/core/models/mlp.hpp"
@@ -97,17 +98,26 @@ std::string refuse_agent(const agent_options& one, const radio_options& all,
   return {};
 }
 
-double duty_of(const agent_options& one, const radio_options& all) {
-  const double usual =
-      std::array{868.3, 915.0, 923.2, 916.8}.at(static_cast<std::size_t>(all.region));
-  const int width = transports::data_rates(all.region)[one.data_rate].modulation.bandwidth_khz;
-  if (const auto duty =
-          transports::duty_cycle(all.region, all.megahertz > 0 ? all.megahertz : usual, width))
-    return *duty;
-  throw invalid_swarm("radio.megahertz",
-                      "a channel of " + std::to_string(width) +
-                          " kHz lies in no sub-band there (accepted: in eu868 "
-                          "such as 868.3 or 869.525; in us915 903 … 927; elsewhere 916 … 927)");
+/// One sentence, or nothing.
+std::string refuse_modem(const agent_options& one, const radio_options& all) {
+  const bool is_kiss = one.modem == link::modem_kind::kiss;
+  if (one.emulated()) return is_kiss ? "modem: kiss needs a real port" : "";
+  if (is_kiss && (one.uses_mqtt() || one.kind == link::radio_class::ble))
+    return "modem: kiss needs /dev/TTY, tcp:// or unix: as port, and another link than ble";
+  const auto& first = *std::ranges::find(all.agents, one.port, &agent_options::port);
+  const bool is_shared = std::ranges::count(all.agents, one.port, &agent_options::port) > 1;
+  if (one.streamed && (is_kiss || is_shared))
+    return "samples can be streamed only over a cable of its own (accepted: samples: own)";
+  if (&first == &one) return {};
+  if (one.network_server != link::network_server::none || one.kind == link::radio_class::ble)
+    return first.name + " has the same port, but with ble or a network_server each needs its own";
+  const auto modem_fields = [](const agent_options& a) {
+    return std::tie(a.kind, a.modem, a.baud, a.data_rate, a.downlink_rate, a.dwell_limit,
+                    a.network_server);
+  };
+  if (modem_fields(one) == modem_fields(first)) return {};
+  return "it shares its port with " + first.name +
+         ", so both need the same link, modem, baud, data_rate, downlink_rate and dwell_limit";
 }
 
 }  // namespace
@@ -117,17 +127,16 @@ learner_factory with_agents(prepared& out, learner_factory learner) {
   check_swarm_for_agents(out.run);
   const auto net = model_for_agents(out);
   const auto swarm = std::make_shared<const swarm_options>(out.run.options);
-  std::map<bool, std::shared_ptr<transports::airtime_scheduler>>
-      lora;  // the emulated air, and the real
+  const auto boards = std::make_shared<gateway>(swarm, net);
+  out.run.boards = boards;
   for (const auto& one : swarm->radio.agents) {
-    if (const auto why = refuse_agent(one, swarm->radio, net.dimension()); !why.empty())
-      throw invalid_swarm("radio.agents", one.name + ": " + why);
-    const bool shares = one.kind == link::radio_class::lora;
-    auto channel =
-        std::make_shared<transports::airtime_scheduler>(shares ? duty_of(one, swarm->radio) : 1);
-    if (shares) channel = lora.emplace(one.emulated(), channel).first->second;
-    out.run.agents.push_back(
-        std::make_shared<stand_in>(swarm, out.run.agents.size(), net, channel));
+    for (const auto& why :
+         {refuse_agent(one, swarm->radio, net.dimension()), refuse_modem(one, swarm->radio)}) {
+      if (!why.empty()) throw invalid_swarm("radio.agents", one.name + ": " + why);
+    }
+    duty_cycle_of(one, swarm->radio);  // rejects an unlawful channel
+    const messages::node_id board{static_cast<std::uint32_t>(out.run.agents.size())};
+    out.run.agents.push_back(std::make_shared<stand_in>(swarm, board, boards));
   }
   return [learner = std::move(learner), agents = out.run.agents, swarm](
              optimizers::learning_task task,
@@ -142,6 +151,7 @@ learner_factory with_agents(prepared& out, learner_factory learner) {
 
 void register_edge(registry& into) {
   into.with_agents = with_agents;
+  into.spawn_radio_links = spawn_radio_links;
   into.as_worker = [](stand_in* one) -> remote_worker* { return one; };
 }
 

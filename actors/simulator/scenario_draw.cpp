@@ -176,6 +176,28 @@ void draw_firmware(swarm_options& options, messages::random_source& random) {
   }
 }
 
+/// In half of those swarms, more boards share a LoRa channel with them; often these are all nodes.
+void draw_shared_channel(scenario& drawn) {
+  constexpr std::size_t boards_max = 12;
+  auto& o = drawn.options;
+  messages::random_source random(messages::substream(drawn.seed, "shared_channel"));
+  if (o.radio.agents.empty() || o.nodes < 3 || random.below(2) == 0) return;
+  drawn.features.emplace_back("shared_channel");
+  o.radio.shared_medium = true;
+  o.radio.speed = 100'000;
+  const auto boards = o.nodes <= boards_max && random.below(2) == 0 ? o.nodes : 3;
+  const auto rate = 2 + random.below(3);
+  for (auto i = o.radio.agents.size(); i < boards; ++i) {
+    auto& board = o.radio.agents.emplace_back();
+    board.name = "neighbour" + std::to_string(i);
+    board.loss = random.uniform(0, 0.2);
+  }
+  for (auto& board : o.radio.agents) {
+    board.kind = link::radio_class::lora;
+    board.data_rate = rate;
+  }
+}
+
 /// From two hosts to one for each node. The root of a tree lives on the first.
 void draw_hosts(swarm_options& options, messages::random_source& random) {
   const auto count = random.below(3) == 0 ? options.nodes : 2 + random.below(3);
@@ -282,6 +304,7 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   // The features' budgets are ample; a run that uses up its own tests more.
   if (drawn.options.privacy.enabled()) drawn.options.privacy.epsilon /= 1U << random.below(8);
   if (theme.protocol == &firmware_feature) draw_firmware(drawn.options, random);
+  draw_shared_channel(drawn);
   draw_adversaries(drawn.options, random);
   if (theme.on_hosts) draw_hosts(drawn.options, random);
   draw_fault_schedule(drawn, random);

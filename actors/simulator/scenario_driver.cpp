@@ -14,8 +14,8 @@
 #include "actors/core/spawn/owned_actor.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
+#include "actors/edge/gateway/gateway_driver.hpp"
 #include "actors/edge/gateway/native_agent.hpp"
-#include "actors/edge/gateway/stand_in.hpp"
 #include "actors/exchange/buckets/bucket_keys.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
@@ -41,9 +41,16 @@ using checkpoint_list = std::vector<saved_run>;
 /// minutes.
 constexpr auto hosts_virtual_time_max = std::chrono::hours(1);
 
-/// The firmware's own sources, with a fixed key.
+/// The firmware's own sources, with fixed keys.
 void attach_boards(const plan& run) {
-  for (const auto& one : run.agents) one->attach({make_native_agent({.wired = 1}), {}});
+  gateway_lines lines;
+  for (std::uint32_t i = 0; i < run.agents.size(); ++i) {
+    if (!run.lives_here({i})) continue;
+    const messages::agent_key key{static_cast<unsigned char>(i)};
+    lines.agents.push_back(
+        {.board = {i}, .pipe = make_native_agent({.wired = 1, .secret = key}), .keys = {key}});
+  }
+  if (run.boards) gateway_of(run)->attach(std::move(lines));
 }
 
 run_history run_in_one_process(const scenario& drawn, const saved_run& from,

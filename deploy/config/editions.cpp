@@ -141,6 +141,10 @@ bool attaches_script(const swarm_options& o, swarm_use /*use*/) {
   return o.script.enabled() && !o.split.enabled();
 }
 
+bool emulates_several_lora_agents(const swarm_options& o, swarm_use /*use*/) {
+  return std::ranges::count_if(o.radio.agents, &agent_options::is_emulated_lora) > 1;
+}
+
 struct edition_entry {
   unsigned since;
   const char* path;
@@ -231,6 +235,8 @@ constexpr std::array edition_entries{
                   "With a script, unless the model is split"},
     edition_entry{2, "script.share_attached", "true", attaches_script,
                   "With a script, unless the model is split"},
+    edition_entry{2, "radio.shared_medium", "true", emulates_several_lora_agents,
+                  "With several emulated agents on LoRa"},
 };
 
 void assign_value(const key& one, const std::string& text, swarm_options& options) {

@@ -3,7 +3,7 @@ set(STARLING_PRESETS "")
 set(STARLING_PRESET_COUNT 0)
 foreach(preset IN ITEMS
     quickstart mnist fedavg gossip-lossy byzantine cnn resnet text async stragglers hierarchical
-    pso local distributed federated diloco radio_fleet anywhere small medium large
+    pso local distributed federated diloco radio_fleet radio_channel anywhere small medium large
     robots/fleet)
   set(file "${PROJECT_SOURCE_DIR}/examples/${preset}.yaml")
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${file}")

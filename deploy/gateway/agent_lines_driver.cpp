@@ -2,6 +2,7 @@
 
 #include <cmath>
 #include <fstream>
+#include <set>
 
 #include <sodium/randombytes.h>
 #include <thread>
@@ -28,12 +29,11 @@ actors::agent_line emulated_line(const agent_options& agent, const radio_options
   const auto page = identity_page(agent, gateway, own);
   const auto keys =
       credentials_of(agent, gateway, messages::public_text({own.signing, own.agreement}));
-  if (agent.port == "native") return {actors::make_native_agent(page), keys};
+  if (agent.port == "native") return {.pipe = actors::make_native_agent(page), .keys = keys};
   const auto board = agent.port.substr(agent.port.find(':') + 1);
-  return {
-      emulate_board(find_image(radio.images, board, actors::profile_of(agent).name, "radio.images"),
-                    page),
-      keys};
+  const auto image =
+      find_image(radio.images, board, actors::profile_of(agent).name, "radio.images");
+  return {.pipe = emulate_board(image, page), .keys = keys};
 }
 
 /// An @ after the host may be part of a topic.
@@ -44,8 +44,8 @@ bool has_credentials(std::string_view port) {
   return port.find('@') < port.find('/') || port.find("password=") != std::string_view::npos;
 }
 
-actors::agent_line real_line(const agent_options& agent, const radio_options& radio,
-                             const transports::mqtt_line_options& mqtt) {
+std::unique_ptr<transports::byte_pipe> open_port(const agent_options& agent,
+                                                 const transports::mqtt_line_options& mqtt) {
   if (has_credentials(agent.port)) {  // the message must not repeat them
     throw invalid_swarm(
         "radio.agents",
@@ -61,20 +61,24 @@ actors::agent_line real_line(const agent_options& agent, const radio_options& ra
     throw invalid_swarm("radio.agents",
                         agent.name + ": " + pipe.error() + (kind_is_known ? "" : accepted));
   }
+  return *std::move(pipe);
+}
+
+messages::agent_credentials enrolled_keys(const agent_options& agent, const radio_options& radio) {
   std::string public_text(messages::key_text_max, ' ');
   std::ifstream(agent.public_key).read(public_text.data(), messages::key_text_max);
-  return {*std::move(pipe), credentials_of(agent, gateway_seeds(radio), public_text)};
+  return credentials_of(agent, gateway_seeds(radio), public_text);
 }
 
 /// Charges the channel, which all real LoRa agents share, with the gateway's earlier airtime.
 std::shared_ptr<airtime_file> open_airtime_file(
-    const radio_options& radio, transports::airtime_scheduler& channel,
+    const radio_options& radio, std::vector<actors::earlier_airtime>& earlier,
     const std::function<void(const std::string&, bool)>& say) {
   auto file = std::make_shared<airtime_file>(radio.key.string() + ".airtime",
                                              [say](const auto& text) { say(": " + text, true); });
   transports::radio_time total{};
   for (const auto& turn : file->earlier()) {
-    channel.restore(turn.gateway, turn.end);
+    earlier.push_back({turn.gateway, turn.end});
     total += turn.gateway;
   }
   if (total.count() > 0)
@@ -108,6 +112,9 @@ std::shared_ptr<actors::agent_metrics> attach_agents(
   const auto connect_by = std::chrono::steady_clock::now() + std::chrono::seconds(10);
   bool emulates = false;
   std::shared_ptr<airtime_file> airtime;
+  std::set<std::string> open_ports;
+  actors::gateway_lines lines;
+  randombytes_buf(lines.entropy.data(), lines.entropy.size());
   for (std::uint32_t i = 0; i < run.agents.size(); ++i) {
     if (!run.lives_here({i})) continue;
     const auto& agent = radio.agents[i];
@@ -124,24 +131,30 @@ std::shared_ptr<actors::agent_metrics> attach_agents(
         .wait = std::chrono::ceil<std::chrono::milliseconds>(connect_by -
                                                              std::chrono::steady_clock::now()),
         .on_problem = [say](const std::string& text) { say(": " + text, true); }};
-    auto line = agent.emulated() ? emulated_line(agent, radio) : real_line(agent, radio, mqtt);
+    auto line = agent.emulated() ? emulated_line(agent, radio) : actors::agent_line();
+    if (!agent.emulated() && open_ports.insert(agent.port).second)
+      line.pipe = open_port(agent, mqtt);
+    if (!agent.emulated()) line.keys = enrolled_keys(agent, radio);
+    line.board = {i};
     randombytes_buf(line.entropy.data(), line.entropy.size());
-    line.on_log = [say, lines = 0](const std::string& text) mutable {
-      if (lines == log_lines_max) return;
-      ++lines;
+    line.on_log = [say, logged = 0](const std::string& text) mutable {
+      if (logged == log_lines_max) return;
+      ++logged;
       say(": " + text, false);
     };
-    line.on_problem = [say](const std::string& text) { say(' ' + text, true); };
-    line.on_counts = [metrics, name = agent.name](const auto& all) { metrics->update(name, all); };
-    const bool is_limited = !agent.emulated() && run.agents[i]->channel().duty() < 1;
-    if (is_limited && !airtime) airtime = open_airtime_file(radio, run.agents[i]->channel(), say);
-    if (is_limited) line.on_turn = std::bind_front(&airtime_file::record, airtime, agent.name);
-    run.agents[i]->attach(std::move(line));
-    if (!is_limited) continue;
-    for (const auto& turn : airtime->earlier()) {
-      if (turn.agent_name == agent.name) run.agents[i]->restore_airtime(turn.agent, turn.end);
+    run.agents[i]->listen({.on_problem = [say](const std::string& text) { say(' ' + text, true); },
+                           .on_counts = [metrics, name = agent.name](
+                                            const auto& all) { metrics->update(name, all); }});
+    if (!agent.emulated() && actors::duty_cycle_of(agent, radio) < 1) {
+      if (!airtime) airtime = open_airtime_file(radio, lines.earlier, say);
+      line.on_turn = std::bind_front(&airtime_file::record, airtime, agent.name);
+      for (const auto& turn : airtime->earlier()) {
+        if (turn.agent_name == agent.name) line.earlier.push_back({turn.agent, turn.end});
+      }
     }
+    lines.agents.push_back(std::move(line));
   }
+  actors::gateway_of(run)->attach(std::move(lines));
   if (emulates && radio.speed > 1)
     tell("the clock of emulated agents and their radios runs " +
              std::to_string(std::lround(radio.speed)) + " times as fast",
@@ -149,21 +162,21 @@ std::shared_ptr<actors::agent_metrics> attach_agents(
   return metrics;
 }
 
-void deliver_final_model(std::vector<std::shared_ptr<actors::stand_in>> agents,
-                         const messages::tensor& model, messages::duration time_max,
-                         const std::atomic<bool>* interrupt) {
-  std::erase_if(agents, [](const auto& one) { return !one->is_attached(); });
+void deliver_final_model(actors::gateway& boards, const messages::tensor& model,
+                         messages::duration time_max, const std::atomic<bool>* interrupt) {
   messages::duration now{};
-  for (const auto& one : agents) now = std::max(now, one->clock());
-  for (const auto& one : agents) one->deliver(model, now);
-  for (const auto end = now + time_max; interrupt == nullptr || !*interrupt;) {
+  for (const auto& channel : boards.channels()) now = std::max(now, channel.clock());
+  for (auto& channel : boards.channels()) channel.deliver(model, now);
+  const auto end = now + time_max;
+  while (interrupt == nullptr || !*interrupt) {
     auto next = end;
     bool is_real = false;
-    for (const auto& one : agents) {
-      one->step(now);
-      if (!one->is_delivering()) continue;
-      next = std::min(next, std::max(now, one->next_deadline().value()));
-      is_real = is_real || !one->is_emulated();
+    for (auto& channel : boards.channels()) {
+      std::vector<actors::board_report> unused;
+      channel.step(now, unused);
+      if (!channel.is_delivering()) continue;
+      next = std::min(next, std::max(now, channel.next_deadline().value()));
+      is_real = is_real || !channel.is_emulated();
     }
     if (next >= end) break;
     if (is_real) {
@@ -172,7 +185,6 @@ void deliver_final_model(std::vector<std::shared_ptr<actors::stand_in>> agents,
     }
     now = next;
   }
-  for (const auto& one : agents) one->finish_delivery();
 }
 
 }  // namespace starling::deploy

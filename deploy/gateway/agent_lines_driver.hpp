@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/core/plan/plan.hpp"
+#include "actors/edge/gateway/gateway_driver.hpp"
 #include "actors/metrics/agent_metrics_driver.hpp"
 
 namespace starling::deploy {
@@ -13,8 +14,7 @@ std::shared_ptr<actors::agent_metrics> attach_agents(
     const actors::plan& run, const std::function<void(const std::string&, bool problem)>& tell);
 
 /// After the run: sends its model to the attached agents, for at most `time_max`.
-void deliver_final_model(std::vector<std::shared_ptr<actors::stand_in>> agents,
-                         const messages::tensor& model, messages::duration time_max,
-                         const std::atomic<bool>* interrupt);
+void deliver_final_model(actors::gateway& boards, const messages::tensor& model,
+                         messages::duration time_max, const std::atomic<bool>* interrupt);
 
 }  // namespace starling::deploy

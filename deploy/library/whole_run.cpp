@@ -455,6 +455,8 @@ void whole_run::complete(run_result outcome, bool external) {
     result.warn(run_cause::sums_clipped, std::move(text));
   if (auto text = non_finite_updates_warning(result); !text.empty())
     result.warn(run_cause::silent_node, std::move(text));
+  if (auto text = untrained_rounds_warning(result); !text.empty())
+    result.warn(run_cause::silent_node, std::move(text));
   tell(run_news::kind::warning, success_rate_warning(result, options_));
   tell(run_news::kind::warning, idle_agents_warning(result));
   for (auto i = warned_before_; i < result.warnings.size(); ++i)

@@ -10,8 +10,8 @@
 
 namespace starling::messages {
 
-/// The shape of the model. An agent keeps the one it has if that has the checksum; else it holds
-/// zeros. Answer: `agent_status`.
+/// The shape of the model. Changes are added to the agent's model if that has the checksum, and
+/// else to zeros. Answer: `set_up_status`.
 struct set_up_agent {
   std::uint32_t inputs = 0;
   std::uint32_t hidden = 0;  ///< 0: softmax regression.
@@ -21,6 +21,17 @@ struct set_up_agent {
   static constexpr std::uint8_t kind = 0;
   static constexpr auto fields(auto& self) {
     return std::tie(self.inputs, self.hidden, self.classes, self.checksum);
+  }
+};
+
+/// The same, for an agent that shares its modem.
+struct set_up_in_group {
+  set_up_agent shape;
+  std::span<const std::byte> group;  ///< An `agent_group`.
+
+  static constexpr std::uint8_t kind = set_up_agent::kind;
+  static constexpr auto fields(auto& self) {
+    return std::tuple_cat(set_up_agent::fields(self.shape), std::tie(self.group));
   }
 };
 
@@ -58,12 +69,24 @@ struct send_next_part {
 };
 
 struct agent_status {
-  enum : std::uint32_t { fine, not_understood, too_large };
+  enum : std::uint32_t { fine, not_understood, too_large, bad_broadcast };
   std::uint32_t problem = fine;
   std::uint32_t checksum = 0;  ///< Of its model.
 
   static constexpr std::uint8_t kind = 4;
   static constexpr auto fields(auto& self) { return std::tie(self.problem, self.checksum); }
+};
+
+/// Agents before release 0.5 send it without `features`.
+struct set_up_status {
+  enum : std::uint32_t { takes_addresses = 1, takes_broadcasts = 2, has_model = 4 };
+  agent_status status;
+  std::uint32_t features = 0;
+
+  static constexpr std::uint8_t kind = agent_status::kind;
+  static constexpr auto fields(auto& self) {
+    return std::tuple_cat(agent_status::fields(self.status), std::tie(self.features));
+  }
 };
 
 struct update_part {
@@ -76,6 +99,27 @@ struct update_part {
   static constexpr auto fields(auto& self) {
     return std::tie(self.round, self.samples, self.loss, self.change);
   }
+};
+
+/// Vouches for a broadcast. Answer: `held_chunks` if some are missing; else the answer to `then`,
+/// or `agent_status`.
+struct use_broadcast {
+  std::uint32_t number = 0;
+  std::uint32_t chunks = 0;
+  std::span<const std::byte> tag{};   ///< See `agent_session::tag_for`.
+  std::span<const std::byte> then{};  ///< A further request, or empty.
+
+  static constexpr std::uint8_t kind = 6;
+  static constexpr auto fields(auto& self) {
+    return std::tie(self.number, self.chunks, self.tag, self.then);
+  }
+};
+
+struct held_chunks {
+  std::span<const std::byte> bits;  ///< One for each chunk, the lowest bit of a byte first.
+
+  static constexpr std::uint8_t kind = 7;
+  static constexpr auto fields(auto& self) { return std::tie(self.bits); }
 };
 
 namespace agent_field {

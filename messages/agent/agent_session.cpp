@@ -12,8 +12,15 @@ namespace {
 constexpr std::byte greeting_version{1};
 constexpr std::size_t greeting_bytes = 1 + sizeof(agent_nonce);  // shorter than all that is sealed
 
-std::array<unsigned char, 12> block_nonce(bool from_agent, std::uint32_t number) {
-  std::array<unsigned char, 12> nonce{from_agent};
+/// The first byte of a nonce.
+enum class nonce_use : unsigned char { from_gateway, from_agent, broadcast };
+
+nonce_use sender(bool is_agent) {
+  return is_agent ? nonce_use::from_agent : nonce_use::from_gateway;
+}
+
+std::array<unsigned char, 12> block_nonce(nonce_use use, std::uint32_t number) {
+  std::array<unsigned char, 12> nonce{static_cast<unsigned char>(use)};
   std::memcpy(&nonce[8], &number, sizeof number);
   return nonce;
 }
@@ -50,7 +57,7 @@ std::size_t agent_session::seal(std::span<std::byte> block, std::size_t size) {
   auto* text = reinterpret_cast<unsigned char*>(&block[head_bytes]);
   crypto_aead_chacha20poly1305_ietf_encrypt_detached(
       text, text + size, nullptr, text, size, nullptr, 0, nullptr,
-      block_nonce(side_ == side::agent, next_++).data(), key_.data());
+      block_nonce(sender(side_ == side::agent), next_++).data(), key_.data());
   return head_bytes + size + tag_bytes;
 }
 
@@ -60,10 +67,41 @@ std::span<const std::byte> agent_session::open(std::span<std::byte> block) {
   std::memcpy(&number, block.data(), head_bytes);
   const auto message = room_in(block);
   auto* text = reinterpret_cast<unsigned char*>(message.data());
-  const bool genuine = crypto_aead_chacha20poly1305_ietf_decrypt_detached(
-                           text, nullptr, text, message.size(), text + message.size(), nullptr, 0,
-                           block_nonce(side_ != side::agent, number).data(), key_.data()) == 0;
+  const bool genuine =
+      crypto_aead_chacha20poly1305_ietf_decrypt_detached(
+          text, nullptr, text, message.size(), text + message.size(), nullptr, 0,
+          block_nonce(sender(side_ != side::agent), number).data(), key_.data()) == 0;
   return genuine && seen_.accept(number) ? message : std::span<std::byte>();
+}
+
+auto agent_session::tag_for(std::span<const std::byte> broadcast, std::uint32_t number) const
+    -> std::array<std::byte, tag_bytes> {
+  std::array<std::byte, tag_bytes> tag{};
+  auto* out = reinterpret_cast<unsigned char*>(tag.data());
+  crypto_aead_chacha20poly1305_ietf_encrypt_detached(
+      out, out, nullptr, out, 0, reinterpret_cast<const unsigned char*>(broadcast.data()),
+      broadcast.size(), nullptr, block_nonce(nonce_use::broadcast, number).data(), key_.data());
+  return tag;
+}
+
+bool agent_session::vouches_for(std::span<const std::byte> broadcast, std::uint32_t number,
+                                std::span<const std::byte> tag) const {
+  unsigned char no_text = 0;
+  return tag.size() == tag_bytes &&
+         crypto_aead_chacha20poly1305_ietf_decrypt_detached(
+             &no_text, nullptr, &no_text, 0, reinterpret_cast<const unsigned char*>(tag.data()),
+             reinterpret_cast<const unsigned char*>(broadcast.data()), broadcast.size(),
+             block_nonce(nonce_use::broadcast, number).data(), key_.data()) == 0;
+}
+
+/// The sessions' cipher without its tag, so that firmware links nothing more.
+void apply_broadcast_cipher(std::span<std::byte> bytes, const agent_key& key,
+                            std::uint32_t number) {
+  std::array<unsigned char, agent_session::tag_bytes> unused_tag;
+  auto* text = reinterpret_cast<unsigned char*>(bytes.data());
+  crypto_aead_chacha20poly1305_ietf_encrypt_detached(
+      text, unused_tag.data(), nullptr, text, bytes.size(), nullptr, 0, nullptr,
+      block_nonce(nonce_use::broadcast, number).data(), key.data());
 }
 
 }  // namespace starling::messages

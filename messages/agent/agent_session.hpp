@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <utility>
 
 #include "messages/security/replay_window.hpp"
 
@@ -42,6 +43,26 @@ class agent_session {
   std::size_t seal(std::span<std::byte> block, std::size_t size);
   /// The message in it. Errors: empty where it is forged, damaged, replayed or of another session.
   std::span<const std::byte> open(std::span<std::byte> block);
+  [[nodiscard]] bool is_open() const { return next_ != 0; }
+
+  /// Authenticates a broadcast to this agent alone. A `number` must always mean the same bytes.
+  [[nodiscard]] std::array<std::byte, tag_bytes> tag_for(std::span<const std::byte> broadcast,
+                                                         std::uint32_t number) const;
+  [[nodiscard]] bool vouches_for(std::span<const std::byte> broadcast, std::uint32_t number,
+                                 std::span<const std::byte> tag) const;
+
+  struct state {
+    agent_key key{};
+    replay_window::state seen{};
+    std::uint32_t next = 0;
+  };
+  /// Ends the session here, and returns what `resume` needs.
+  state suspend() { return {key_, seen_.save(), std::exchange(next_, 0)}; }
+  void resume(const state& saved) {
+    key_ = saved.key;
+    seen_ = replay_window::restored(saved.seen);
+    next_ = saved.next;
+  }
 
  private:
   agent_key link_key_;
@@ -51,5 +72,8 @@ class agent_session {
   std::uint32_t next_ = 0;  ///< 0: no session, or its numbers are used up.
   side side_;
 };
+
+/// Encrypts or decrypts in place. A key must not be used with a `number` for two broadcasts.
+void apply_broadcast_cipher(std::span<std::byte> bytes, const agent_key& key, std::uint32_t number);
 
 }  // namespace starling::messages

@@ -26,6 +26,7 @@ struct small_mlp {
   [[nodiscard]] constexpr std::size_t dimension() const {
     return (inputs + 1) * hidden + ((hidden > 0 ? hidden : inputs) + 1) * classes;
   }
+  constexpr bool operator==(const small_mlp&) const = default;
 
   /// The likeliest class; that of the sample is not looked at.
   template <class Number>

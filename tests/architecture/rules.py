@@ -71,7 +71,6 @@ EXCEPTIONS = {
     ("actors/exchange/buckets/survivor_log.hpp", "#include <mutex>"):
         "the nodes of a host share the log",
     ("actors/core/task/server_plan.cpp", "#include <mutex>"): "members of a process share a step",
-    ("transports/radio/airtime_scheduler.hpp", "#include <mutex>"): "leaves share a frequency",
     ("optimizers/core/kernels/blas.cpp", "getenv("):
         "OpenBLAS takes its kernel from the environment",
 }

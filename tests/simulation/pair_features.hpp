@@ -46,6 +46,10 @@ inline const std::vector<feature> features_with_plug_ins{
      effect::report},
     {"agents", "radio.agents=[{name: lamp, port: native}]; radio.speed=100", "model.hidden=relu",
      effect::report},
+    {"shared_radio", "radio.shared_medium=true",
+     "radio.agents=[{name: lamp, port: native, link: lora, data_rate: 5, loss: 0.1}, {name: door, "
+     "port: native, link: lora, data_rate: 5}]; radio.speed=100000; model.hidden=relu",
+     effect::report},
 };
 
 using starling::actors::reinforcement_learners;

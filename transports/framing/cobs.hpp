@@ -10,12 +10,13 @@
 
 namespace starling::transports {
 
-/// What a frame on an agent's line is for. Only `radio` goes on the air.
+/// What a frame on an agent's line is for. Only `radio` and `addressed` go on the air.
 enum class line_port : unsigned char {
-  radio,   ///< A packet.
-  sensor,  ///< A sample for the agent.
-  log,     ///< A line of text from it.
-  echo,    ///< Comes back when all before it is worked off.
+  radio,      ///< A packet.
+  sensor,     ///< A sample for the agent.
+  log,        ///< A line of text from it.
+  echo,       ///< Comes back when all before it is worked off.
+  addressed,  ///< A packet that begins with an address. Images before release 0.5 ignore it.
 };
 
 /// One more byte of the CRC-32 of IEEE 802.3, which begins with all bits set and ends inverted.

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <deque>
-#include <mutex>
 
 #include "transports/radio/lora.hpp"
 
@@ -45,7 +44,7 @@ class airtime_ledger {
   std::deque<entry> spent_;
 };
 
-/// A gateway's channel: one turn at a time, first come, first served. Thread-safe.
+/// A gateway's channel: one turn at a time, first come, first served.
 class airtime_scheduler {
  public:
   explicit airtime_scheduler(double duty) : duty_(duty), gateway_(duty) {}
@@ -55,7 +54,6 @@ class airtime_scheduler {
   void restore(radio_time airtime, radio_time end) { gateway_.spend(airtime, end); }
   /// When the gateway transmits for `sending`; then nobody else is called for `listening`.
   radio_time reserve(radio_time now, radio_time sending, radio_time listening) {
-    const std::scoped_lock lock(mutex_);
     const auto start = gateway_.earliest(std::max(now, free_), sending);
     gateway_.spend(sending, start + sending);
     free_ = start + sending + listening;
@@ -64,7 +62,6 @@ class airtime_scheduler {
 
  private:
   double duty_;
-  std::mutex mutex_;
   airtime_ledger gateway_;
   radio_time free_{};
 };

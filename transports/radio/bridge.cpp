@@ -6,14 +6,41 @@ namespace starling::transports {
 
 bridge::bridge(parts given)
     : parts_(std::move(given)),
-      poller_(parts_.link.options().ts004),
+      poller_(parts_.link->options().ts004),
       agent_ledger_(parts_.channel->duty()) {}
 
-void bridge::ask(std::span<const std::byte> block, radio_time now) {
+void bridge::ask(std::span<const std::byte> block, radio_time now,
+                 std::deque<radio_packet> broadcast) {
   poller_.ask(block);
+  broadcast_ = std::move(broadcast);
   phase_ = phase::reserves;
   turn_.reset();
   due_ = now;
+}
+
+void bridge::end_back_off(radio_time now) {
+  poll_now(now);
+  unanswered_ = 0;
+}
+
+void bridge::poll_now(radio_time now) {
+  if (!pending_.backing_off || unanswered_ == 0) return;
+  pending_.deadline = std::min(pending_.deadline, now);
+  if (due_ && phase_ == phase::reserves) due_ = std::min(*due_, now);
+}
+
+void bridge::settle_addressing(bool takes_addresses) {
+  if (parts_.addressing == addressing::negotiated)
+    parts_.addressing = takes_addresses ? addressing::on : addressing::off;
+}
+
+bool bridge::has_address() const {
+  if (parts_.addressing == addressing::negotiated) return polls_without_answer_ / 2 % 2 == 0;
+  return parts_.addressing == addressing::on;
+}
+
+std::size_t bridge::downlink_bytes_max() const {
+  return std::min(parts_.link->payload_max(direction::downlink), parts_.packet_bytes_max);
 }
 
 std::optional<std::span<std::byte>> bridge::step(radio_time now) {
@@ -29,38 +56,54 @@ std::optional<std::span<std::byte>> bridge::step(radio_time now) {
 }
 
 bool bridge::uses_network_server() const {
-  return parts_.link.options().network_server != starling::link::network_server::none;
+  return parts_.link->options().network_server != starling::link::network_server::none;
 }
 
 /// The agent's budget is waited for before the channel is: others use that meanwhile.
 void bridge::reserve(radio_time now) {
   // A LoRaWAN modem cannot send a burst: receive windows follow each uplink.
   const radio_time::rep burst_max = uses_network_server() ? 1 : 8;
-  const auto& by = parts_.link;
+  const auto& by = *parts_.link;
   const auto payload_max = std::min(by.payload_max(), parts_.packet_bytes_max);
   const auto each = by.airtime(payload_max);
   const auto burst = unanswered_ > 0 ? 1 : std::min(burst_max, agent_ledger_.budget() / each);
-  if (!turn_)
+  if (!broadcast_.empty()) {
+    turn_ = {.packet = broadcast_.front().bytes};
+  } else if (!turn_) {
     turn_ = poller_.next({payload_max, by.symbol_bytes_max(), static_cast<std::size_t>(burst),
-                          std::min(by.payload_max(direction::downlink), parts_.packet_bytes_max)});
+                          downlink_bytes_max()});
+  }
   const auto answers = each * static_cast<int>(turn_->answers);
   due_ = agent_ledger_.earliest(now, answers);
-  if (*due_ > now) return;
+  awaits_budget_ = *due_ > now;
+  if (awaits_budget_) return;
   const auto sending = by.airtime(turn_->packet.size(), direction::downlink);
   listening_ = turn_->answers > 0 ? by.turnaround() + answers : radio_time();
-  due_ = parts_.channel->reserve(now, sending, listening_);
+  // A modem that is late would send the next turn into this one's answers.
+  const bool shares_modem = parts_.modem->stations() > 1 && !parts_.modem->is_emulated();
+  const auto delay = shares_modem && turn_->answers > 0 ? round_trip_.timeout() : radio_time();
+  due_ = parts_.channel->reserve(now, sending, listening_ + delay);
   if (turn_->answers > 0) agent_ledger_.spend(answers, *due_ + sending + listening_);
   phase_ = phase::transmits;
 }
 
 void bridge::transmit(radio_time now) {
-  next_packet_ = now;
+  const auto sending = parts_.link->airtime(turn_->packet.size(), direction::downlink);
   ++counts_.packets_down;
+  counts_.airtime += sending;
+  counts_.gateway_airtime += sending;
   if (parts_.on_turn)
-    parts_.on_turn(parts_.link.airtime(turn_->packet.size(), direction::downlink),
-                   std::max(radio_time(), listening_ - parts_.link.turnaround()));
-  if (carry(0, turn_->packet.size())) put(line_port::radio, turn_->packet);
-  due_ = next_packet_ + listening_;
+    parts_.on_turn(sending, std::max(radio_time(), listening_ - parts_.link->turnaround()));
+  radio_packet packet{.bytes = turn_->packet};
+  if (!broadcast_.empty()) {
+    packet.address = broadcast_.front().address;
+    broadcast_.pop_front();
+    ++counts_.packets_broadcast;
+  } else if (has_address()) {
+    packet.address = parts_.modem->address(parts_.station);
+  }
+  if (!parts_.modem->send(parts_.station, packet, now)) ++counts_.packets_lost;
+  due_ = now + sending + listening_;
   ++downlinks_since_poll_;
   phase_ = turn_->answers > 0 ? phase::collects : phase::reserves;
   if (phase_ == phase::collects) await_answers(*due_);
@@ -76,7 +119,6 @@ void bridge::await_answers(radio_time window_end) {
               .window_end = window_end,
               .deadline = expected + round_trip_.timeout()};
   round_trip_.polled(turn_->poll.head, expected);
-  next_packet_ += parts_.link.turnaround();
 }
 
 /// An emulated agent answers within the listening window or never. A real line is read again and
@@ -85,9 +127,10 @@ bool bridge::collect(radio_time now) {
   constexpr radio_time read_interval_min = std::chrono::milliseconds(2);
   constexpr radio_time read_interval_max = std::chrono::seconds(1);
   const bool whole = read_packets(now);
-  if (parts_.emulated || whole || pending_.answers_left == 0) pending_.deadline = now;
+  const bool is_emulated = parts_.modem->is_emulated();
+  if (is_emulated || whole || pending_.answers_left == 0) pending_.deadline = now;
   if (now >= pending_.deadline && !pending_.heard && !pending_.backing_off) back_off(now);
-  if (parts_.emulated || now >= pending_.deadline) {
+  if (is_emulated || now >= pending_.deadline) {
     phase_ = phase::reserves;
     due_ = std::max(now, pending_.deadline);
   } else {
@@ -102,29 +145,24 @@ bool bridge::collect(radio_time now) {
 bool bridge::read_packets(radio_time now) {
   std::size_t heard = 0;
   bool whole = false;
-  for (const std::byte b : parts_.line->read()) {
-    if (!frames_.take(b)) continue;
-    if (frames_.port() == line_port::log && parts_.on_log) {
-      std::string text;
-      for (const auto c : frames_.payload())
-        text += c >= std::byte{' '} && c <= std::byte{'~'} ? static_cast<char>(c) : '?';
-      parts_.on_log(text);
-    }
-    if (frames_.port() != line_port::radio) continue;
+  for (const auto& packet : parts_.modem->receive(parts_.station, now)) {
+    if (!packet.address && parts_.addressing == addressing::on) continue;  // of another agent
     ++counts_.packets_up;
-    if (!carry(1, frames_.payload().size()) || whole) continue;
-    const auto outcome = poller_.hear(frames_.payload());
+    counts_.airtime += parts_.link->airtime(packet.bytes.size());
+    if (packet.is_lost) ++counts_.packets_lost;
+    if (packet.is_lost || whole) continue;
+    const auto outcome = poller_.hear(packet.bytes);
     if (outcome == reassembler::outcome::malformed) {
       ++counts_.packets_malformed;
       continue;
     }
+    if (packet.address) settle_addressing(true);
     ++heard;
-    match_answer(fragment_head::of(frames_.payload()), now);
+    match_answer(fragment_head::of(packet.bytes), now);
     whole = outcome == reassembler::outcome::whole;
   }
-  counts_.frames_damaged = frames_.damaged();
   if (heard > 0) heard_at_ = now;
-  for (; heard > 0; --heard, unanswered_ = 0) parts_.link.heard();
+  for (; heard > 0; --heard, unanswered_ = 0) parts_.link->heard();
   return whole;
 }
 
@@ -149,30 +187,12 @@ void bridge::match_answer(const fragment_head& head, radio_time now) {
 void bridge::back_off(radio_time now) {
   constexpr unsigned doublings_max = 8;
   ++counts_.polls_unanswered;
-  parts_.link.unanswered();
+  ++polls_without_answer_;
+  parts_.link->unanswered();
   pending_.backing_off = true;
   pending_.deadline = now + listening_ * ((1 << std::min(unanswered_++, doublings_max)) - 1);
   if (silent() && now - heard_at_ >= reassembly_timeout && poller_.drop_answer())
     ++counts_.answers_timed_out;
-}
-
-bool bridge::carry(std::size_t from, std::size_t bytes) {
-  const transmission packet{from, 1 - from, next_packet_, bytes,
-                            from == 0 ? direction::downlink : direction::uplink};
-  const auto airtime = parts_.link.airtime(bytes, packet.way);
-  next_packet_ += airtime;
-  counts_.airtime += airtime;
-  if (parts_.on_air) parts_.on_air(packet, airtime);
-  const bool heard =
-      !parts_.emulated || parts_.emulated->carry(packet, parts_.link) == air::fate::heard;
-  if (!heard) ++counts_.packets_lost;
-  return heard;
-}
-
-void bridge::put(line_port port, std::span<const std::byte> payload) {
-  std::vector<std::byte> frame;
-  write_cobs_frame(port, payload, [&](std::byte b) { frame.push_back(b); });
-  parts_.line->write(frame);
 }
 
 }  // namespace starling::transports

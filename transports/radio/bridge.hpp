@@ -1,12 +1,11 @@
 #pragma once
 
+#include <deque>
 #include <functional>
-#include <string>
 
-#include "transports/framing/cobs.hpp"
 #include "transports/framing/poller.hpp"
 #include "transports/radio/airtime_scheduler.hpp"
-#include "transports/radio/byte_pipe.hpp"
+#include "transports/radio/modem.hpp"
 #include "transports/radio/radio.hpp"
 #include "transports/radio/round_trip.hpp"
 
@@ -17,24 +16,31 @@ struct bridge_counts {
   std::uint64_t packets_up = 0;
   std::uint64_t packets_lost = 0;  ///< In the emulated air.
   std::uint64_t packets_malformed = 0;
-  std::uint64_t frames_damaged = 0;
+  std::uint64_t packets_broadcast = 0;  ///< Of `packets_down`.
   std::uint64_t polls_unanswered = 0;
   std::uint64_t answers_timed_out = 0;
   radio_time airtime{};  ///< Both ways.
+  radio_time gateway_airtime{};
+};
+
+/// Whether an agent's packets carry its address.
+enum class addressing : unsigned char {
+  off,
+  on,
+  /// On, and off after two unanswered polls, in turn: an image before release 0.5 needs it off.
+  negotiated,
 };
 
 /// Carries blocks to one agent and its answers back, as the radio and the law allow.
 class bridge {
  public:
   struct parts {
-    radio link;
+    std::shared_ptr<radio> link;
     std::size_t packet_bytes_max;                ///< Of the agent's profile.
     std::shared_ptr<airtime_scheduler> channel;  ///< Shared by all on one frequency.
-    std::unique_ptr<byte_pipe> line;
-    std::optional<air> emulated{};
-    std::function<void(const std::string&)> on_log{};  ///< The agent's lines, in printable ASCII.
-    /// Each packet with its airtime; the gateway is station 0, the agent 1.
-    std::function<void(const transmission&, radio_time)> on_air{};
+    std::shared_ptr<transports::modem> modem;
+    std::size_t station = 0;
+    transports::addressing addressing = addressing::off;
     /// Before each turn: the airtime of the gateway, and what it allows the agent.
     std::function<void(radio_time, radio_time)> on_turn{};
   };
@@ -49,18 +55,27 @@ class bridge {
 
   /// As `airtime_scheduler::restore`, for the agent's transmitter.
   void restore_airtime(radio_time airtime, radio_time end) { agent_ledger_.spend(airtime, end); }
-  /// Gives up what was under way.
-  void ask(std::span<const std::byte> block, radio_time now);
+  /// Gives up what was under way. `broadcast` is sent first, once and without a poll.
+  void ask(std::span<const std::byte> block, radio_time now,
+           std::deque<radio_packet> broadcast = {});
   /// When `next_deadline` has passed. Returns the answer, once it is whole.
   std::optional<std::span<std::byte>> step(radio_time now);
   [[nodiscard]] std::optional<radio_time> next_deadline() const { return due_; }
-  /// Beside the radio, as a sensor's wire is.
-  void feed(std::span<const std::byte> sample) { put(line_port::sensor, sample); }
+  /// Polls again at once, if it has been polling ever more rarely.
+  void poll_now(radio_time now);
+  /// The same, and it no longer counts as `silent`.
+  void end_back_off(radio_time now);
+  /// Ends a negotiation, once the agent has said what it can do.
+  void settle_addressing(bool takes_addresses);
 
   /// Polls have long had no answer; they go on, ever more rarely.
   [[nodiscard]] bool silent() const { return unanswered_ >= 8; }
   [[nodiscard]] const bridge_counts& counts() const { return counts_; }
-  [[nodiscard]] byte_pipe& line() const { return *parts_.line; }
+  /// Whether it waits for its agent's duty cycle, or the last poll had no answer.
+  [[nodiscard]] bool is_delayed() const { return unanswered_ > 0 || awaits_budget_; }
+  [[nodiscard]] packet_line& line() const { return parts_.modem->line(parts_.station); }
+  /// Of one packet to the agent, without its address.
+  [[nodiscard]] std::size_t downlink_bytes_max() const;
 
  private:
   /// The wait for the answers to the latest poll.
@@ -81,18 +96,18 @@ class bridge {
   bool read_packets(radio_time now);
   void match_answer(const fragment_head& head, radio_time now);
   void back_off(radio_time now);
-  bool carry(std::size_t from, std::size_t bytes);
-  void put(line_port port, std::span<const std::byte> payload);
+  [[nodiscard]] bool has_address() const;
 
   parts parts_;
   poller poller_;
   airtime_ledger agent_ledger_;
-  cobs_reader<messages::embedded_alloc.packet_bytes_max> frames_;
+  std::deque<radio_packet> broadcast_;
+  unsigned polls_without_answer_ = 0;  ///< Of the whole negotiation.
+  bool awaits_budget_ = false;
   enum class phase : unsigned char { reserves, transmits, collects } phase_ = phase::reserves;
   std::optional<poller::turn> turn_;
   std::optional<radio_time> due_;
   radio_time listening_{};
-  radio_time next_packet_{};  ///< When it begins, within the turn.
   radio_time heard_at_{};
   unsigned unanswered_ = 0;
   pending_poll pending_;

@@ -24,7 +24,8 @@ struct lora_modulation {
   [[nodiscard]] double snr_db_min() const { return 10 - 2.5 * spreading_factor; }
 };
 
-/// Reckoned with for each packet: what LoRaWAN puts around a payload.
+/// Reckoned with for each packet: what LoRaWAN puts around a payload. Without LoRaWAN, an address
+/// and a serial frame or a modem's header fit into it.
 inline constexpr std::size_t lora_overhead_bytes = 13;
 
 struct lora_data_rate {

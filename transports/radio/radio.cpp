@@ -14,6 +14,17 @@ namespace {
 constexpr std::size_t att_mtu_min = 23;
 constexpr std::size_t att_head_bytes = 3;
 
+/// A KISS modem chooses its preamble. RNode's lasts 24 ms, and has at least 18 symbols.
+lora_modulation with_preamble(lora_modulation modulation, starling::link::modem_kind modem) {
+  constexpr int milliseconds = 24;
+  constexpr int symbols_min = 18;
+  if (modem != starling::link::modem_kind::kiss) return modulation;
+  const int chips = 1 << modulation.spreading_factor;
+  modulation.preamble_symbols =
+      std::max(symbols_min, (milliseconds * modulation.bandwidth_khz + chips - 1) / chips);
+  return modulation;
+}
+
 class radio_link final : public link {
  public:
   radio_link(const radio& by, double speed, std::uint64_t seed)
@@ -63,7 +74,8 @@ std::size_t radio::symbol_bytes_max() const {
 radio_time radio::airtime(std::size_t bytes, direction way) const {
   switch (options_.kind) {
     case radio_class::lora:
-      return rate(way).modulation.time_on_air(bytes + lora_overhead_bytes);
+      return with_preamble(rate(way).modulation, options_.modem)
+          .time_on_air(bytes + lora_overhead_bytes);
     case radio_class::ble:  // 1 Mbit/s, with heads, spaces and the empty answer
       return std::max(options_.interval / 4, radio_time(8 * (bytes + 17) + 380));
     case radio_class::wifi:  // 8 Mbit/s, after waiting for the channel

@@ -12,6 +12,8 @@ enum class radio_class : unsigned char { wire, lora, ble, wifi };
 enum class lora_region : unsigned char { eu868, us915, as923, au915 };
 /// The LoRaWAN network server whose MQTT messages carry an agent's packets.
 enum class network_server : unsigned char { none, chirpstack, things_stack };
+/// How packets are framed on the line to a modem.
+enum class modem_kind : unsigned char { transparent, kiss };
 
 /// What lies between a gateway and one agent.
 struct radio {
@@ -36,6 +38,7 @@ struct radio {
   std::size_t f_port = 1;  ///< With a network server: the LoRaWAN port of the packets.
   std::optional<std::size_t> downlink_rate{};  ///< LoRa; none: see `downlink_rate_of`.
   bool dwell_limit = true;  ///< AS923 and AU915: a packet is on air for at most 400 ms.
+  modem_kind modem = modem_kind::transparent;
 };
 
 /// How a gateway logs in to its MQTT broker. The options never hold the password itself.

@@ -137,6 +137,14 @@ void warn_with_agents(std::vector<incompatibility>& rows) {
   rows.push_back({{"radio.agents: lies", any_agent<lies_in_vain>},
                   {"samples: own", agents.holds},
                   "only streamed labels are falsified, so the agent stays honest"});
+  rows.push_back({{"radio.shared_medium"},
+                  {"fewer than two emulated agents on LoRa",
+                   [](facts f) {
+                     return agents.holds(f) &&
+                            std::ranges::count_if(f.options.radio.agents,
+                                                  &agent_options::is_emulated_lora) < 2;
+                   }},
+                  "real agents share a modem by having the same port"});
   rows.push_back(
       {{"radio.speed"},
        {"radio.agents that are all real",

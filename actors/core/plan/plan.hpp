@@ -263,6 +263,7 @@ struct plan {
   optimizers::evaluator evaluate_on_test{};
   std::uint64_t test_examples = 0;  ///< Behind `evaluate_on_test`.
   std::string schema_hash{};        ///< Of a table's typed schema, for the signed record.
+  std::shared_ptr<class board_gateway> boards{};  ///< Null without `agents`.
 
   /// Whether nodes take substitutes and fetch states, and aggregators move.
   [[nodiscard]] bool heals() const {

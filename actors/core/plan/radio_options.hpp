@@ -14,7 +14,8 @@ namespace starling {
 struct agent_options : link::radio {
   std::string name{};
   /// "/dev/ttyUSB0", "tcp://HOST:PORT", "unix:PATH", "mqtt[s]://HOST:PORT/TOPIC"; or emulated:
-  /// "qemu:BOARD", and "native" for the same sources in this process.
+  /// "qemu:BOARD", and "native" for the same sources in this process. Agents with the same real
+  /// port share its modem.
   std::string port = "native";
   bool signs = false;                  ///< Its profile is embedded_alloc, not embedded_min.
   std::filesystem::path public_key{};  ///< Of one that signs and is not emulated.
@@ -30,6 +31,9 @@ struct agent_options : link::radio {
   bool lies = false;  ///< It learns wrong labels.
 
   [[nodiscard]] bool emulated() const { return port == "native" || port.starts_with("qemu:"); }
+  [[nodiscard]] bool is_emulated_lora() const {
+    return emulated() && kind == link::radio_class::lora;
+  }
   [[nodiscard]] bool uses_mqtt() const {
     return port.starts_with("mqtt:") || port.starts_with("mqtts:");
   }
@@ -44,6 +48,7 @@ struct radio_options {
   std::filesystem::path key{};     ///< The gateway's key file.
   std::filesystem::path images{};  ///< Empty: where deploy/firmware/build.sh puts them.
   link::mqtt_options mqtt{};
+  bool shared_medium = false;  ///< Emulated LoRa agents hear each other's packets.
 };
 
 }  // namespace starling

@@ -27,6 +27,7 @@ class audit_log;
 struct incompatibility;
 struct run_context;
 struct spawned_swarm;
+struct wiring;
 struct workload;
 
 /// What modules add to preparing and running a swarm. Most entries are named after the function
@@ -52,6 +53,7 @@ struct registry {
       warning_of_unsaved_state{"workloads"};
   module_hook<learner_factory(prepared&, learner_factory)> with_agents{"edge"};
   module_hook<remote_worker*(stand_in*)> as_worker{"edge"};
+  module_hook<void(const wiring&)> spawn_radio_links{"edge"};
   module_hook<plan(swarm_options, const plug_ins&, const run_context&)> plan_split{"split"};
   module_hook<prepared(swarm_options, const plug_ins&)> prepare_split{"split"};
   module_hook<void(struct memory_forecast&, const plug_ins&)> forecast_split{"split"};

@@ -41,8 +41,9 @@ enum class actor_kind : unsigned char {
   site_worker,
   coordinator,
   particle,
+  radio_link,
 };
-inline constexpr std::size_t actor_kinds = static_cast<std::size_t>(actor_kind::particle) + 1;
+inline constexpr std::size_t actor_kinds = static_cast<std::size_t>(actor_kind::radio_link) + 1;
 
 struct actor_traits {
   actor_kind kind;

@@ -15,6 +15,7 @@
 #include "actors/core/external/work_signal_driver.hpp"
 #include "actors/core/jury/suspicion.hpp"
 #include "actors/core/jury/thread_workers_driver.hpp"
+#include "actors/core/plan/board_gateway.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
 #include "actors/core/reports/personal_figures.hpp"
@@ -189,6 +190,7 @@ struct running_actors {
 
   void end() const {
     if (wires->shared->external) wires->shared->external->disconnect_actors();
+    if (wires->shared->boards) wires->shared->boards->disconnect();
     take_down(*wires);
     if (wires->shared->search) wires->shared->search->disconnect();
   }
@@ -279,6 +281,7 @@ stage_end run_actors(plan description, const run_settings& settings, const work_
                                       wires->members, wires->monitor);
   }
   connect_external_members(*wires, settings);
+  if (shared->boards) modules().spawn_radio_links(*wires);
   const supervisor_handle supervisor = spawn_actor<supervisor_actor>(
       owner, {actor_kind::supervisor}, std::shared_ptr<const wiring>(wires),
       [&] {
@@ -373,6 +376,11 @@ stage_end run_stage(plan description, const run_settings& settings,
   share_threads(description, settings.threads);
   auto with_topics = settings;
   work_signal signal(description, with_topics);
+  if (description.boards && settings.host) {
+    description.boards->share_progress(
+        modules().open_topics(with_topics),
+        description.options.hosts.list[description.home->here()].name);
+  }
   if (description.external) {
     description.external->begin(settings.virtual_time ? 1 : threads_of(settings), description.work);
   }

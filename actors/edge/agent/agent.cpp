@@ -23,46 +23,93 @@ const std::byte* agent::sample(std::size_t i) const {
 }
 
 std::optional<std::size_t> agent::predict(std::span<const std::byte> sample) const {
-  if (!net_.fits() || sample.size() != 1 + net_.inputs) return std::nullopt;
-  return net_.predict(model_, sample.data());
+  if (!whole_net_.fits() || sample.size() != 1 + whole_net_.inputs) return std::nullopt;
+  return whole_net_.predict(model_, sample.data());
 }
 
 std::size_t agent::answer(std::span<const std::byte> message, std::span<std::byte> room) {
   using messages::agent_status;
-  agent_status status{agent_status::not_understood};
+  using messages::set_up_status;
   if (messages::set_up_agent shape; decode_for_agent(message, shape)) {
-    status.problem = set_up(shape) ? agent_status::fine : agent_status::too_large;
-  } else if (messages::model_part part; decode_for_agent(message, part)) {
-    if (messages::add_change(part.change, model())) status.problem = agent_status::fine;
+    const auto problem = set_up(shape) ? agent_status::fine : agent_status::too_large;
+    const std::uint32_t features =
+        set_up_status::takes_addresses | set_up_status::takes_broadcasts |
+        (whole_net_.fits() ? std::uint32_t{set_up_status::has_model} : 0);
+    return encode_for_agent(set_up_status{{problem, checksum()}, features}, room);
+  }
+  if (messages::model_part part; decode_for_agent(message, part)) {
+    if (take_part(part.change)) return status(agent_status::fine, room);
   } else if (messages::train_agent order; decode_for_agent(message, order)) {
     if (train(order)) return next_part(room);
   } else if (messages::send_next_part more; decode_for_agent(message, more)) {
     if (more.round == update_.round && !packer_.done()) return next_part(room);
   }
-  status.checksum = messages::model_checksum(model());
-  return encode_for_agent(status, room);
+  return status(agent_status::not_understood, room);
+}
+
+std::size_t agent::status(std::uint32_t problem, std::span<std::byte> room) const {
+  return encode_for_agent(messages::agent_status{problem, checksum()}, room);
+}
+
+std::uint32_t agent::checksum() const {
+  if (next_ == next_model::zeros) return 0;
+  return messages::model_checksum({next_ == next_model::none ? model_ : parts_, net_.dimension()});
 }
 
 /// An update that was under way is given up whole: the gateway has dropped its first parts.
 bool agent::set_up(const messages::set_up_agent& order) {
   const optimizers::small_mlp net{order.inputs, order.hidden, order.classes};
   if (!net.fits() || net.dimension() > capacity_) return false;
-  if (net.dimension() != net_.dimension() || messages::model_checksum(model()) != order.checksum) {
-    std::fill_n(model_, net.dimension(), 0);
-  }
-  std::fill_n(untold_, net.dimension(), 0);
   net_ = net;
+  next_ = next_model::none;
+  if (net != whole_net_ || checksum() != order.checksum) next_ = next_model::zeros;
+  std::fill_n(untold_, net.dimension(), 0);
   drift_ = {};
   packer_ = {};
   return true;
 }
 
+bool agent::take_part(std::span<const std::byte> change) {
+  const auto dimension = net_.dimension();
+  if (dimension == 0) return false;
+  if (next_ != next_model::in_parts) {
+    parts_ = new (work_) q20[dimension];
+    for (std::size_t i = 0; i < dimension; ++i)
+      parts_[i] = next_ == next_model::none ? model_[i] : 0;
+    next_ = next_model::in_parts;
+  }
+  const auto range = messages::add_change(change, {parts_, dimension});
+  if (range && range->end == dimension) replace_model();
+  return range.has_value();
+}
+
+void agent::replace_model() {
+  if (next_ != next_model::none) {
+    for (std::size_t i = 0; i < net_.dimension(); ++i)
+      model_[i] = next_ == next_model::in_parts ? parts_[i] : 0;
+  }
+  next_ = next_model::none;
+  whole_net_ = net_;
+  ++models_received_;
+}
+
+bool agent::take_change(std::span<const std::byte> change, bool from_zeros,
+                        std::uint32_t expected) {
+  if (from_zeros) next_ = next_model::zeros;
+  replace_model();
+  if (messages::add_change(change, model()) && checksum() == expected) return true;
+  whole_net_ = {};
+  next_ = next_model::zeros;
+  return false;
+}
+
 bool agent::train(const messages::train_agent& order) {
-  if (!net_.fits() || order.steps > messages::agent_steps_max ||
+  if (!net_.fits() || next_ == next_model::in_parts || order.steps > messages::agent_steps_max ||
       order.learning_rate > messages::q20_one || order.drift > messages::q20_max ||
       order.coding > static_cast<unsigned>(messages::change_coding::fp16)) {
     return false;
   }
+  if (next_ == next_model::zeros) replace_model();  // that is the swarm's model
   update_ = {order.round};
   packer_ = {};
   std::int64_t losses = 0;

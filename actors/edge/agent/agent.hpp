@@ -1,5 +1,7 @@
 #pragma once
 
+#include <algorithm>
+
 #include "messages/agent/agent_messages.hpp"
 #include "messages/agent/packed_change.hpp"
 #include "optimizers/embedded/drift_detector.hpp"
@@ -10,13 +12,14 @@ namespace starling::actors {
 /// The model's buffers.
 template <std::size_t Parameters>
 struct agent_memory {
-  std::array<messages::q20, Parameters> model;   ///< As the gateway has told it.
+  std::array<messages::q20, Parameters> model;   ///< The latest whole one.
   std::array<messages::q20, Parameters> untold;  ///< What updates have left out so far.
-  alignas(float) std::array<std::byte, 4 * Parameters> work;  ///< Floats or q20, while it trains.
+  /// Floats or q20 while it trains; otherwise the next model or a broadcast, while they arrive.
+  alignas(float) std::array<std::byte, 4 * Parameters> work;
 };
 
 /// The member of a swarm in firmware: holds the latest samples and a model, and answers each
-/// message of its gateway. No heap, no clock, and nothing that has to outlast a power cut.
+/// message of its gateway. A model replaces the last only when it is whole. No heap and no clock.
 class agent {
  public:
   /// `memory` must outlive it.
@@ -35,8 +38,42 @@ class agent {
   [[nodiscard]] std::optional<std::size_t> predict(std::span<const std::byte> sample) const;
   /// The last that it was asked to train in.
   [[nodiscard]] std::uint32_t round() const { return update_.round; }
+  /// Writes an `agent_status` into `room`; returns its size.
+  std::size_t status(std::uint32_t problem, std::span<std::byte> room) const;
+
+  /// What `predict` uses; empty where there is none.
+  [[nodiscard]] std::span<const messages::q20> whole_model() const {
+    return {model_, whole_net_.dimension()};
+  }
+  [[nodiscard]] const optimizers::small_mlp& whole_shape() const { return whole_net_; }
+  /// How many whole models it has received.
+  [[nodiscard]] std::uint32_t models_received() const { return models_received_; }
+  /// Whether no model is arriving, and no update is leaving.
+  [[nodiscard]] bool is_at_rest() const { return next_ == next_model::none && packer_.done(); }
+  /// Before any message. `read(bytes)` fills the model. False leaves the agent without one.
+  bool load_model(const optimizers::small_mlp& net, auto&& read) {
+    if (!net.fits() || net.dimension() > capacity_ ||
+        !read(std::as_writable_bytes(std::span(model_, net.dimension()))))
+      return false;
+    std::fill_n(untold_, net.dimension(), 0);
+    net_ = whole_net_ = net;
+    return true;
+  }
+
+  /// Unused until the next message; empty while the parts of a model arrive.
+  [[nodiscard]] std::span<std::byte> spare_memory() const {
+    return {work_, next_ == next_model::in_parts ? 0 : sizeof(messages::q20) * capacity_};
+  }
+  /// Adds a change of all parameters. False, and no model, unless the result has that checksum.
+  bool take_change(std::span<const std::byte> change, bool from_zeros, std::uint32_t expected);
 
  private:
+  /// What the gateway's next change is added to.
+  enum class next_model : unsigned char { none, zeros, in_parts };
+
+  bool take_part(std::span<const std::byte> change);
+  void replace_model();
+  [[nodiscard]] std::uint32_t checksum() const;
   bool set_up(const messages::set_up_agent& order);
   bool train(const messages::train_agent& order);
   template <class Number>
@@ -50,7 +87,11 @@ class agent {
   messages::q20* model_;
   messages::q20* untold_;
   std::byte* work_;
-  optimizers::small_mlp net_;
+  messages::q20* parts_ = nullptr;  ///< In `work_`, while `next_` is `in_parts`.
+  optimizers::small_mlp net_;       ///< As the gateway has set it up.
+  optimizers::small_mlp whole_net_;
+  next_model next_ = next_model::none;
+  std::uint32_t models_received_ = 0;
   optimizers::drift_detector drift_;
   messages::change_packer packer_;
   messages::update_part update_;

@@ -1,17 +1,24 @@
 #pragma once
 
-#include "actors/edge/agent/agent.hpp"
+#include "actors/edge/agent/broadcast_receiver.hpp"
 #include "messages/agent/agent_identity.hpp"
 #include "transports/framing/cobs.hpp"
 #include "transports/framing/responder.hpp"
 
 namespace starling::actors {
 
-/// All of an agent but its board: the bytes of a serial line in, and out.
+/// What an agent needs to go on with its session after a reset.
+struct saved_session {
+  messages::agent_session::state session{};
+  messages::agent_group group{};
+};
+
+/// All of an agent but its board: the bytes of a serial line or a radio's packets in, and out.
 template <const messages::agent_profile& Profile, std::size_t Parameters>
 class agent_device {
   static_assert(Parameters <= Profile.parameters_max,
                 "more parameters than the profile has room for");
+  static constexpr std::size_t address_bytes = sizeof(messages::agent_address);
 
  public:
   /// Errors: none where the page is empty or of another profile.
@@ -25,7 +32,9 @@ class agent_device {
   /// `entropy`: never the same at two starts. `memory` must outlive it.
   agent_device(const messages::agent_key& link_key, const messages::agent_key& signing_seed,
                const messages::agent_nonce& entropy, agent_memory<Parameters>& memory)
-      : member(memory), session_(messages::agent_session::side::agent, link_key, entropy) {
+      : member(memory),
+        address_(messages::agent_address::of_agent(link_key)),
+        session_(messages::agent_session::side::agent, link_key, entropy) {
     if constexpr (Profile.signs) {
       messages::agent_key verification;
       crypto_sign_ed25519_seed_keypair(verification.data(), signing_.data(), signing_seed.data());
@@ -40,14 +49,51 @@ class agent_device {
     const auto send = [&](std::span<const std::byte> payload) {
       write_cobs_frame(frames_.port(), payload, put);
     };
-    if (frames_.port() == line_port::radio) {
-      link_.hear(
-          frames_.payload(), [this](auto block, auto room) { return answer(block, room); }, send);
+    if (frames_.port() == line_port::radio || frames_.port() == line_port::addressed) {
+      hear_packet(frames_.payload(), frames_.port() == line_port::addressed, send);
     } else if (frames_.port() == line_port::sensor && wired) {
       member.observe(frames_.payload());
     } else if (frames_.port() == line_port::echo) {
       send({});
     }
+  }
+
+  /// Calls `send` with each packet of the answer. Once its gateway has used its address, packets
+  /// without one are for an older agent on the same channel.
+  void hear_packet(std::span<const std::byte> packet, bool has_address, auto&& send) {
+    if (has_address) {
+      if (packet.size() < address_bytes) return;
+      const auto to = messages::agent_address::of_packet(packet);
+      packet = packet.subspan(address_bytes);
+      if (to != address_) {
+        if (to == broadcast_.group().address) broadcast_.take(packet, member.spare_memory());
+        return;
+      }
+      is_addressed_ = true;
+    } else if (is_addressed_) {
+      return;
+    }
+    const auto send_with_address = [&](std::span<const std::byte> reply) {
+      std::array<std::byte, address_bytes + Profile.packet_bytes_max> room;
+      const auto from = address_.uplink();
+      std::memcpy(room.data(), &from, address_bytes);
+      std::memcpy(&room[address_bytes], reply.data(), reply.size());
+      send(std::span(room)
+               .first(address_bytes + reply.size())
+               .subspan(has_address ? 0 : address_bytes));
+    };
+    link_.hear(
+        packet, [this](auto block, auto room) { return answer(block, room); }, send_with_address);
+  }
+
+  [[nodiscard]] messages::agent_address address() const { return address_; }
+  [[nodiscard]] bool has_session() const { return session_.is_open(); }
+  /// Ends the session here, so that only the result can continue it.
+  saved_session suspend() { return {session_.suspend(), broadcast_.group()}; }
+  /// At most once for each result of `suspend`, or nonces repeat.
+  void resume(const saved_session& saved) {
+    session_.resume(saved.session);
+    broadcast_.join(saved.group);
   }
 
   agent member;
@@ -63,7 +109,7 @@ class agent_device {
     const auto message = session_.open(block);
     if (message.empty()) return 0;
     const auto room = session_.room_in(out);
-    auto size = member.answer(message, room.first(room.size() - messages::agent_signature_bytes));
+    auto size = answer_message(message, room.first(room.size() - messages::agent_signature_bytes));
     if constexpr (Profile.signs) {
       auto* text = reinterpret_cast<unsigned char*>(room.data());
       crypto_sign_ed25519_detached(text + size, nullptr, text, size, signing_.data());
@@ -72,7 +118,31 @@ class agent_device {
     return session_.seal(out, size);
   }
 
-  transports::cobs_reader<Profile.packet_bytes_max> frames_;
+  std::size_t answer_message(std::span<const std::byte> message, std::span<std::byte> room) {
+    using messages::agent_status;
+    if (messages::use_broadcast order; decode_for_agent(message, order) && order.chunks > 0 &&
+                                       order.chunks <= messages::broadcast_chunks_max) {
+      if (const auto held = broadcast_.gaps(order); !held.empty())
+        return encode_for_agent(messages::held_chunks{held}, room);
+      if (!broadcast_.apply(order, session_, member))
+        return member.status(agent_status::bad_broadcast, room);
+      return order.then.empty() ? member.status(agent_status::fine, room)
+                                : member.answer(order.then, room);
+    }
+    broadcast_.forget();
+    if (messages::set_up_in_group joined;
+        decode_for_agent(message, joined) && joined.group.size() == sizeof(messages::agent_group)) {
+      messages::agent_group group;
+      std::memcpy(&group, joined.group.data(), sizeof group);
+      broadcast_.join(group);
+    }
+    return member.answer(message, room);
+  }
+
+  messages::agent_address address_;
+  bool is_addressed_ = false;
+  broadcast_receiver broadcast_;
+  transports::cobs_reader<address_bytes + Profile.packet_bytes_max> frames_;
   transports::responder<Profile.packet_bytes_max> link_;
   messages::agent_session session_;
   std::array<unsigned char, Profile.signs ? crypto_sign_ed25519_SECRETKEYBYTES : 0> signing_{};

@@ -8,30 +8,16 @@
 
 namespace starling::actors {
 
-using transports::radio_time;
-
-stand_in::stand_in(std::shared_ptr<const swarm_options> swarm, std::size_t index,
-                   const optimizers::small_mlp& net,
-                   std::shared_ptr<transports::airtime_scheduler> channel)
+stand_in::stand_in(std::shared_ptr<const swarm_options> swarm, messages::node_id board,
+                   std::shared_ptr<gateway> links)
     : swarm_(std::move(swarm)),
-      options_(swarm_->radio.agents[index]),
-      seed_(messages::substream(swarm_->seed, "agent", index)),
-      speed_(options_.emulated() ? swarm_->radio.speed : 1),
-      net_(net),
-      channel_(std::move(channel)) {}
+      options_(swarm_->radio.agents[board.value]),
+      board_(board),
+      gateway_(std::move(links)) {}
 
-void stand_in::attach(agent_line line) {
-  line_ = std::move(line);
-  dialogue_.emplace(net_, line_.keys, line_.entropy);
-  bridge_.emplace(transports::bridge::parts{
-      {options_, swarm_->radio.region},
-      profile_of(options_).packet_bytes_max,
-      channel_,
-      std::move(line_.pipe),
-      options_.emulated() ? std::optional(transports::air(seed_)) : std::nullopt,
-      line_.on_log,
-      {},
-      line_.on_turn});
+void stand_in::draw_samples_from(optimizers::shard examples) {
+  if (options_.streamed && examples.size() > 0)
+    examples_ = std::make_shared<const optimizers::shard>(std::move(examples));
 }
 
 /// A step of a batch becomes a step for each of its samples, as much shorter.
@@ -52,90 +38,128 @@ messages::train_agent stand_in::order() const {
 
 void stand_in::call(messages::round_number round, const messages::tensor& model,
                     messages::duration now) {
-  if (!bridge_)
+  if (!gateway_->is_attached(board_))
     throw std::runtime_error("agent " + options_.name + " has no line in this kind of run");
-  const auto passes = [&](std::uint64_t r) { return round_.value < r && r <= round.value; };
-  if (passes(options_.reboots_in) || passes(options_.silent_from)) bridge_->line().power(false);
-  if (passes(options_.reboots_in)) bridge_->line().power(true);
+  take_report();
   round_ = round;
-  if (!update_) dialogue_->want(order(), model.values());
-  if (!bridge_->next_deadline()) ask_next(on_radio_clock(now));
-  propose_by_ = has_answer() ? now : now + swarm_->rounds.deadline / 2;
+  call_ = {.model = model, .began = now, .due = now + swarm_->rounds.deadline / 2};
+  send_order();
+  if (has_answer()) call_->due = now;
+}
+
+void stand_in::send_order() {
+  board_order next{.board = board_, .round = round_, .examples = examples_};
+  if (!update_) {
+    next.train = order();
+    next.model = call_.value().model;
+    link_.rejection.reset();
+    is_working_ = true;
+  }
+  tell_activity();
+  gateway_->send(std::move(next));
+}
+
+void stand_in::take_report() {
+  auto report = gateway_->take_report(board_);
+  if (!report) return;
+  link_ = *std::move(report);
+  if (link_.update || link_.rejection) is_working_ = false;
+  if (link_.update) {
+    update_ = std::exchange(link_.update, std::nullopt);
+    setback_ = update_->samples == 0 ? std::optional(board_activity::unusable) : std::nullopt;
+  }
+  if (link_.rejection)
+    setback_ = is_permanent(*link_.rejection) ? board_activity::rejected : board_activity::unusable;
+  tell_activity();
+  std::string problem;
+  if (link_.rejection) {
+    problem = "is rejected: " + std::string(to_string(*link_.rejection));
+  } else if (link_.is_silent) {
+    problem = "does not answer";
+  } else if (update_ && update_->samples == 0) {
+    problem = "has no samples with the model's inputs and classes";
+  } else if (setback_) {
+    return;  // it is only being tried again
+  }
+  if (std::exchange(problem_, problem) != problem && !problem.empty())
+    listeners_.on_problem(problem);
+}
+
+void stand_in::tell_activity() {
+  const auto usual = is_working_ ? board_activity::working : board_activity::idle;
+  gateway_->note(board_, link_.is_silent ? board_activity::unusable : setback_.value_or(usual));
+}
+
+auto stand_in::use_of_update() const -> update_use {
+  if (!update_) return update_use::missing;
+  if (update_->change.empty())
+    return update_->samples == 0 ? update_use::without_samples : update_use::unchanged;
+  const std::uint32_t age = static_cast<std::uint32_t>(round_.value) - update_->round;
+  return age > swarm_->rounds.staleness_max ? update_use::too_stale : update_use::trained;
 }
 
 /// An agent that is silent is waited for once.
 bool stand_in::has_answer() const {
-  return update_ || dialogue_->failure() != nullptr || (missed_last_ && bridge_->silent());
+  return update_ || link_.rejection || (missed_last_ && link_.is_silent);
 }
 
-/// Timers are too coarse for a fast clock: what is emulated happens when it was due, however late.
 bool stand_in::step(messages::duration now) {
-  constexpr int steps_max = 256;  // then other actors have their turn
-  clock_ = now;
-  const auto present = on_radio_clock(now);
-  for (int i = 0; bridge_ && i < steps_max; ++i) {
-    const auto due = bridge_->next_deadline();
-    if (!due || *due > present) break;
-    const auto at = options_.emulated() ? *due : present;
-    if (const auto answer = bridge_->step(at)) {
-      update_ = dialogue_->hear(*answer);
-      ask_next(at);
-    }
-  }
-  if (!propose_by_ || (now < *propose_by_ && !has_answer())) return false;
-  propose_by_.reset();
+  if (!call_) return false;
+  take_report();
+  if (now < call_->due && !call_->is_held && !has_answer()) return false;
+  // A board whose loss has not drifted has looked at the model, and has nothing to add.
+  const auto use = use_of_update();
+  if (use == update_use::trained || use == update_use::unchanged) gateway_->note_training(round_);
+  if (!gateway_->counts(round_) && !may_pass(now)) return false;
+  call_.reset();
+  gateway_->end_round(board_);
   return true;
 }
 
-radio_time stand_in::on_radio_clock(messages::duration now) const {
-  return std::chrono::ceil<radio_time>(now * speed_);
+/// While no node has trained in the round, the board is asked again four times a deadline.
+bool stand_in::may_pass(messages::duration now) {
+  auto& open = call_.value();
+  const auto verdict = gateway_->judge(round_, now - open.began, now);
+  if (verdict == training_watch::verdict::pass) {
+    ++counts_["rounds_without_training"];
+    return true;
+  }
+  const bool is_due = now >= open.due;
+  if (!std::exchange(open.is_held, true) || is_due) open.due = now + swarm_->rounds.deadline / 4;
+  const bool is_too_stale = use_of_update() == update_use::too_stale;
+  if (is_too_stale) count_update();
+  if (is_too_stale || (is_due && (update_ || link_.rejection))) {
+    update_.reset();
+    send_order();
+  } else if (is_due && verdict == training_watch::verdict::retry) {
+    gateway_->send({.board = board_, .round = round_, .examples = examples_, .polls_now = true});
+  }
+  tell_counts();
+  return false;
 }
 
 std::optional<messages::duration> stand_in::next_deadline() const {
-  const auto due = bridge_ ? bridge_->next_deadline() : std::nullopt;
-  if (!due) return propose_by_;
-  const auto on_wall = std::chrono::ceil<messages::duration>(*due / speed_);
-  return std::min(on_wall, propose_by_.value_or(on_wall));
+  return call_ ? std::optional(call_->due) : std::nullopt;
 }
 
-void stand_in::ask_next(radio_time now) {
-  const auto block = dialogue_->next();
-  if (!block) return;
-  if (dialogue_->orders_training() && options_.streamed && examples_.size() > 0) stream_samples();
-  bridge_->ask(*block, now);
-}
-
-void stand_in::stream_samples() {
-  messages::random_source random(messages::substream(seed_, "sensor", round_.value));
-  std::vector<float> inputs, label;
-  for (auto n = messages::agent_sample_bytes / (1 + net_.inputs); n > 0; --n) {
-    gather(examples_, std::array{static_cast<std::uint32_t>(random.below(examples_.size()))},
-           inputs, label);
-    std::vector sample{static_cast<std::byte>(std::lround(label[0]))};
-    for (const float x : inputs)
-      sample.push_back(static_cast<std::byte>(
-          std::clamp(std::lround(x * optimizers::sample_unit), -128L, 127L)));
-    bridge_->feed(sample);
-  }
+void stand_in::count_update() {
+  constexpr std::array names{"rounds_missed", "rounds_without_samples", "rounds_unchanged",
+                             "refused too_stale", "updates"};
+  ++counts_[names[static_cast<std::size_t>(use_of_update())]];
 }
 
 optimizers::proposal stand_in::propose(const messages::tensor& model) {
+  count_update();
+  const bool has_trained = use_of_update() == update_use::trained;
   const auto update = std::exchange(update_, std::nullopt);
   missed_last_ = !update;
   if (update) loss_ = update->loss;
   optimizers::proposal out{model, model, {}, loss_};
-  const std::uint32_t age = update ? static_cast<std::uint32_t>(round_.value) - update->round : 0;
-  if (!update) {
-    ++counts_["rounds_missed"];
-  } else if (update->change.empty()) {
-    ++counts_[update->samples == 0 ? "rounds_without_samples" : "rounds_unchanged"];
-  } else if (age > swarm_->rounds.staleness_max) {
-    ++counts_["refused too_stale"];
-  } else {
-    ++counts_["updates"];
+  if (update && has_trained) {
+    const std::uint32_t age = static_cast<std::uint32_t>(round_.value) - update->round;
     if (age > 0) ++counts_["updates_stale"];
     worked_ += order().steps;
-    out.samples = {options_.streamed ? examples_.size() : update->samples};
+    out.samples = {examples_ ? examples_->size() : update->samples};
     const double exponent =
         swarm_->aggregation.weights.staleness ? swarm_->rounds.staleness_exponent : 0;
     const auto weight = static_cast<float>(std::pow(1 + age, -exponent));
@@ -147,43 +171,20 @@ optimizers::proposal stand_in::propose(const messages::tensor& model) {
   return out;
 }
 
-void stand_in::tell_counts() {
-  const char* const failure = dialogue_->failure();
-  const auto problem = failure != nullptr  ? std::string("is rejected: ") + failure
-                       : bridge_->silent() ? "does not answer"
-                                           : "";
-  if (std::exchange(problem_, problem) != problem && !problem.empty()) line_.on_problem(problem);
-  const auto& link = bridge_->counts();
-  const auto milliseconds = static_cast<std::uint64_t>(link.airtime.count() / 1000);
-  auto all = dialogue_->counts();
+void stand_in::tell_counts() const {
+  auto all = link_.counts;
   all.insert(counts_.begin(), counts_.end());
-  all.insert(
-      {{"packets_down", link.packets_down},
-       {"packets_up", link.packets_up},
-       {"packets_lost", link.packets_lost},
-       {"polls_unanswered", link.polls_unanswered},
-       {"answers_timed_out", link.answers_timed_out},
-       {"refused malformed_packet", link.packets_malformed},
-       {"refused damaged_frame", link.frames_damaged},
-       {"airtime_milliseconds", milliseconds},
-       {"radio_millijoules", std::llround(options_.watts * static_cast<double>(milliseconds))}});
-  line_.on_counts(all);
+  listeners_.on_counts(all);
 }
 
-void stand_in::deliver(const messages::tensor& model, messages::duration now) {
-  propose_by_.reset();
-  dialogue_->deliver({.coding = static_cast<std::uint32_t>(options_.coding)}, model.values());
-  if (!bridge_->next_deadline()) ask_next(on_radio_clock(now));
-}
-
-bool stand_in::finish_delivery() {
-  const bool has_model = dialogue_->has_delivered();
-  counts_["final_models"] = has_model ? 1 : 0;
+void stand_in::finish(const board_report& last, bool has_delivered) {
+  link_ = last;
+  if (call_ && use_of_update() == update_use::without_samples) count_update();
+  if (has_delivered) counts_["final_models"] = last.has_final_model ? 1 : 0;
   tell_counts();
-  if (!has_model)
-    line_.on_problem(
+  if (has_delivered && !last.has_final_model)
+    listeners_.on_problem(
         "has not confirmed the final model within rounds.deadline, and may hold an earlier one");
-  return has_model;
 }
 
 }  // namespace starling::actors

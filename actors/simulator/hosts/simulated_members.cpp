@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/core/reports/search_run.hpp"
+#include "actors/edge/gateway/gateway_driver.hpp"
 #include "actors/simulator/hosts/simulated_members.hpp"
 #include "actors/simulator/hosts/simulated_process.hpp"
 #include "messages/codec/encoded_size.hpp"
@@ -47,6 +48,39 @@ simulated_members::simulated_members(std::shared_ptr<const plan> shared, simulat
   for (std::uint32_t i = 0; i < plan_->graph->members(); ++i) {
     if (plan_->lives_here({i})) spawn({i}, 0);
   }
+  if (plan_->boards) connect_boards();
+}
+
+simulated_members::~simulated_members() {
+  if (plan_->boards) plan_->boards->disconnect();
+}
+
+void simulated_members::connect_boards() {
+  const auto boards = gateway_of(*plan_);
+  const auto soon = [this](std::function<void()> action) {
+    process_->schedule(process_->now(), std::move(action));
+  };
+  boards->connect({.send =
+                       [this, soon](std::size_t channel, const board_order& order) {
+                         soon([this, channel, order] { serve_channel(channel, &order); });
+                       },
+                   .wake = [this, soon](node_id node) { soon([this, node] { wake(node); }); },
+                   .stop_run = [this] { process_->interrupt(); }});
+  for (std::size_t channel = 0; channel < boards->channels().size(); ++channel)
+    soon([this, channel] { serve_channel(channel, nullptr); });
+}
+
+void simulated_members::serve_channel(std::size_t channel, const board_order* order) {
+  const auto now = process_->now();
+  std::erase_if(channel_timers_,
+                [&](const auto& timer) { return timer.first == channel && timer.second <= now; });
+  const auto next = gateway_of(*plan_)->serve(channel, order, now - plan_->start);
+  if (!next) return;
+  const auto due = std::max(now, plan_->start + *next);
+  const auto armed = channel_timers_.find(channel);
+  if (armed != channel_timers_.end() && armed->second <= due) return;
+  channel_timers_[channel] = due;
+  process_->schedule(due, [this, channel] { serve_channel(channel, nullptr); });
 }
 
 void simulated_members::spawn(node_id id, std::size_t incarnation) {

@@ -19,11 +19,15 @@ namespace starling::actors {
 
 class simulated_process;
 
-/// The members of a simulated process: what `member_actor`, `link_actor` and `supervisor_actor` do.
+/// The members of a simulated process: what `member_actor`, the links and `supervisor_actor` do.
 class simulated_members {
  public:
   simulated_members(std::shared_ptr<const plan> shared, simulated_process& process,
                     history_recorder& recorder);
+
+  simulated_members(const simulated_members&) = delete;
+  simulated_members& operator=(const simulated_members&) = delete;
+  ~simulated_members();
 
   /// As `start_swarm`.
   void wake_all(bool late, bool new_term);
@@ -44,6 +48,8 @@ class simulated_members {
   template <class Step>
   void step(messages::node_id id, const Step& run);
   void crashed(messages::node_id id, const std::exception& problem);
+  void connect_boards();
+  void serve_channel(std::size_t channel, const struct board_order* order);
   void send(const effects::outgoing& outgoing);
 
   std::shared_ptr<const plan> plan_;
@@ -51,6 +57,7 @@ class simulated_members {
   history_recorder* recorder_;
   restart_policy restarts_;
   std::map<messages::node_id, local_member> members_;
+  std::map<std::size_t, messages::time_point> channel_timers_;
 };
 
 }  // namespace starling::actors

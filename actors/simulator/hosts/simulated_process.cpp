@@ -4,6 +4,7 @@
 
 #include "actors/audit/audit_log_driver.hpp"
 #include "actors/core/external/topics_driver.hpp"
+#include "actors/core/plan/board_gateway.hpp"
 #include "actors/core/reports/search_run.hpp"
 #include "actors/network/membership/host_quorum.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
@@ -111,6 +112,7 @@ std::shared_ptr<const plan> simulated_process::start(plan run) {
                          [this](std::string topic, std::vector<std::uint8_t> content) {
                            post({std::move(topic), std::move(content)});
                          });
+  if (run.boards) run.boards->share_progress(settings_.said, run.options.hosts.list[host_].name);
   if (world_->machine(host_).keeps_log) open_log(run);
   run_settings how;
   how.host = std::make_shared<const host_settings>(settings_);

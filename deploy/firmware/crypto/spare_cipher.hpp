@@ -84,17 +84,20 @@ struct poly_number : std::array<std::uint32_t, 17> {
 };
 
 inline std::array<unsigned char, 16> tag_of(std::span<const unsigned char> cipher,
-                                            const unsigned char* nonce, const unsigned char* key) {
+                                            const unsigned char* nonce, const unsigned char* key,
+                                            std::span<const unsigned char> associated = {}) {
   std::array<unsigned char, 32> once{};
   chacha20(once, 0, nonce, key);
   for (const int i : {3, 7, 11, 15}) once[i] &= 15U;
   for (const int i : {4, 8, 12}) once[i] &= 252U;
   poly_number sum{};
-  for (std::size_t at = 0; at < cipher.size(); at += 16) {
-    sum.absorb(cipher.subspan(at, std::min<std::size_t>(16, cipher.size() - at)), once.data());
+  for (const auto bytes : {associated, cipher}) {
+    for (std::size_t at = 0; at < bytes.size(); at += 16)
+      sum.absorb(bytes.subspan(at, std::min<std::size_t>(16, bytes.size() - at)), once.data());
   }
   using sixteen = std::array<unsigned char, 16>;
-  sum.absorb(std::bit_cast<sixteen>(std::array<std::uint64_t, 2>{0, cipher.size()}), once.data());
+  sum.absorb(std::bit_cast<sixteen>(std::array<std::uint64_t, 2>{associated.size(), cipher.size()}),
+             once.data());
   auto beyond = sum;  // reaches 2^130 where the sum has reached the modulus
   beyond.front() += 5;
   beyond.carry();

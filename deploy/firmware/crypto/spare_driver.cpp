@@ -1,5 +1,4 @@
-// The functions of libsodium that `agent_session` calls, as it calls them: in place, and without
-// associated data.
+// The functions of libsodium that `agent_session` calls, as it calls them: in place.
 
 #include <sodium/crypto_aead_chacha20poly1305.h>
 #include <sodium/crypto_core_hchacha20.h>
@@ -17,20 +16,22 @@ int crypto_core_hchacha20(output out, input in, input key, input) {
 }
 
 int crypto_aead_chacha20poly1305_ietf_encrypt_detached(output bytes, output tag, length*, input,
-                                                       length size, input, length, input,
-                                                       input nonce, input key) {
+                                                       length size, input data, length data_size,
+                                                       input, input nonce, input key) {
   const std::span text(bytes, static_cast<std::size_t>(size));
   spare::chacha20(text, 1, nonce, key);
-  std::ranges::copy(spare::tag_of(text, nonce, key), tag);
+  std::ranges::copy(spare::tag_of(text, nonce, key, {data, static_cast<std::size_t>(data_size)}),
+                    tag);
   return 0;
 }
 
 int crypto_aead_chacha20poly1305_ietf_decrypt_detached(output bytes, output, input, length size,
-                                                       input tag, input, length, input nonce,
-                                                       input key) {
+                                                       input tag, input data, length data_size,
+                                                       input nonce, input key) {
   const std::span text(bytes, static_cast<std::size_t>(size));
   volatile int differs = 0;
-  for (const unsigned char right : spare::tag_of(text, nonce, key))
+  for (const unsigned char right :
+       spare::tag_of(text, nonce, key, {data, static_cast<std::size_t>(data_size)}))
     differs = differs | (right ^ *tag++);
   if (differs != 0) return -1;
   spare::chacha20(text, 1, nonce, key);

@@ -30,7 +30,8 @@ std::vector<record_part<agent_options>> firmware_parts() {
       part("port", text(255, false), &a::port,
            "The connection: `/dev/TTY`, `tcp://HOST:PORT`, `unix:PATH`, `mqtt://HOST:PORT/TOPIC`, "
            "or `mqtts://HOST:PORT/TOPIC` for TLS. For an emulated agent: `qemu:BOARD`, or `native` "
-           "to run the firmware code in this process."),
+           "to run the firmware code in this process. Agents with the same real port share its "
+           "modem."),
       agent_part("profile", either("embedded_min", "embedded_alloc"), &a::signs,
                  "The profile of the firmware image. For this and the other enum fields except "
                  "`coding`, the first value is the default."),
@@ -145,10 +146,18 @@ value<agent_options> agent_record() {
   parts.push_back(agent_part("dwell_limit", flag(), &agent_options::dwell_limit,
                              "LoRa in as923 and au915: a packet is on air for at most 400 ms. Set "
                              "`false` only where the law and the network server allow it."));
+  const auto write_dwell = record<agent_options>(parts, agent_conflict).write;
+  parts.push_back(agent_part(
+      "modem",
+      one_of<link::modem_kind>(
+          {{"transparent", link::modem_kind::transparent}, {"kiss", link::modem_kind::kiss}}),
+      &agent_options::modem,
+      "What is at the `port`: a cable or a module that passes bytes on, or a KISS modem."));
   auto agent = record<agent_options>(std::move(parts), agent_conflict);
-  agent.write = [connection, write_short, write_connected, write_downlink,
+  agent.write = [connection, write_short, write_connected, write_downlink, write_dwell,
                  write_all = agent.write](const agent_options& one) {
-    if (!one.dwell_limit) return write_all(one);
+    if (one.modem != link::modem_kind::transparent) return write_all(one);
+    if (!one.dwell_limit) return write_dwell(one);
     if (one.downlink_rate) return write_downlink(one);
     for (const auto& field : connection) {
       if (field.write(one) != field.write(agent_options())) return write_connected(one);
@@ -181,6 +190,11 @@ std::vector<key> radio_keys() {
       make_key({"radio.speed", set_by::file, hold::free, scope::training}, real<double>({1, 1e6}),
                "The speed-up factor of the clock of emulated agents and their radios.",
                [](auto& o) { return &o.radio.speed; }),
+      make_key(
+          {"radio.shared_medium", set_by::file, hold::free, scope::training}, flag(),
+          "Emulated LoRa agents are behind one modem, and hear each other's packets. Otherwise "
+          "each has a medium of its own, as an image before release 0.5 needs.",
+          [](auto& o) { return &o.radio.shared_medium; }),
       make_key(
           {"radio.key", set_by::file, hold::free, scope::training}, path(true),
           "The gateway's key file, created by `starling keygen`. Emulated agents do not need it.",

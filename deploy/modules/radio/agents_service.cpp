@@ -1,3 +1,4 @@
+#include "actors/edge/gateway/stand_in.hpp"
 #include "deploy/gateway/agent_lines_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/service/registry.hpp"
@@ -10,6 +11,7 @@ class agents_service final : public run_service {
  public:
   explicit agents_service(run_state& state)
       : stand_ins_(state.ready.run.agents),
+        gateway_(actors::gateway_of(state.ready.run)),
         deadline_(state.options.rounds.deadline),
         interrupt_(state.wishes.interrupt) {
     const auto tell = [&wishes = state.wishes](const std::string& text, bool problem) {
@@ -18,14 +20,20 @@ class agents_service final : public run_service {
     state.show_metrics(agents_ = attach_agents(state.ready.run, tell));
   }
   void finish(run_result& result) override {
-    if (result.succeeded() && !result.model.empty())
-      deliver_final_model(std::move(stand_ins_), result.model, deadline_, interrupt_);
+    const bool delivers = result.succeeded() && !result.model.empty();
+    if (delivers) deliver_final_model(*gateway_, result.model, deadline_, interrupt_);
+    for (const auto& channel : gateway_->channels()) {
+      for (const auto& last : channel.reports())
+        stand_ins_[last.board.value]->finish(last, delivers);
+    }
     stand_ins_.clear();
+    gateway_.reset();
     result.agents = agents_->by_agent();
   }
 
  private:
   std::vector<std::shared_ptr<actors::stand_in>> stand_ins_;
+  std::shared_ptr<actors::gateway> gateway_;
   messages::duration deadline_;
   const std::atomic<bool>* interrupt_;
   std::shared_ptr<actors::agent_metrics> agents_;

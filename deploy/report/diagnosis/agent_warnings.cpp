@@ -71,4 +71,16 @@ std::string idle_agents_warning(const run_result& result) {
   return names.empty() ? "" : "these agents contributed no update: " + names;
 }
 
+std::string untrained_rounds_warning(const run_result& result) {
+  std::uint64_t most = 0;
+  for (const auto& entry : result.agents) {
+    const auto rounds = entry.second.find("rounds_without_training");
+    if (rounds != entry.second.end()) most = std::max(most, rounds->second);
+  }
+  if (most == 0) return {};
+  return "in at least " + std::to_string(most) +
+         " of the rounds no board is known to have trained: those that were sampled could not, or "
+         "another gateway did not report";
+}
+
 }  // namespace starling::deploy

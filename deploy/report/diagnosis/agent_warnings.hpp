@@ -16,4 +16,7 @@ std::vector<std::string> agent_data_warnings(const radio_options& radio,
 /// Names the firmware agents of which no update was used; empty if there is none.
 std::string idle_agents_warning(const run_result& result);
 
+/// Empty unless rounds have passed in which no board is known to have trained.
+std::string untrained_rounds_warning(const run_result& result);
+
 }  // namespace starling::deploy

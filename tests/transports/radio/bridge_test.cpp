@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "tests/support/noise.hpp"
+#include "tests/transports/radio/echoing_agent.hpp"
 
 using namespace starling::transports;
 using namespace std::chrono_literals;
@@ -13,38 +14,13 @@ using starling::link::lora_region;
 
 namespace {
 
-struct echoing_agent : byte_pipe {
-  cobs_reader<256> frames;
-  responder<256> end;
-  std::vector<std::byte> said;
-  bool deaf = false;
-
-  void write(std::span<const std::byte> bytes) override {
-    const auto echo = [](auto block, auto room) {
-      return std::ranges::copy(block, room.begin()), block.size();
-    };
-    const auto send = [&](auto packet) {
-      write_cobs_frame(line_port::radio, packet, [&](std::byte b) { said.push_back(b); });
-    };
-    for (const auto b : bytes) {
-      if (frames.take(b) && !deaf) end.hear(frames.payload(), echo, send);
-    }
-  }
-  std::vector<std::byte> read() override { return std::exchange(said, {}); }
-};
-
-using airtimes = std::map<radio_time, radio_time>;  // by start
-
-/// Counts all of each packet that touches the hour.
-radio_time busiest_hour(const airtimes& all) {
-  radio_time most{}, sum{};
-  auto oldest = all.begin();
-  for (const auto& [start, length] : all) {
-    for (sum += length; oldest->first + oldest->second + 1h < start; ++oldest)
-      sum -= oldest->second;
-    most = std::max(most, sum);
-  }
-  return most;
+/// Over a real line.
+bridge bridge_over(std::unique_ptr<byte_pipe> line, const starling::link::radio& options,
+                   addressing addresses = addressing::off) {
+  const auto modem = std::make_shared<line_modem>(packet_line(std::move(line)));
+  modem->add_station({2});
+  return bridge({std::make_shared<radio>(options, lora_region::us915), 256,
+                 std::make_shared<airtime_scheduler>(1), modem, 0, addresses});
 }
 
 /// Returns how many blocks came back.
@@ -58,20 +34,21 @@ std::size_t a_day(lora_region region, double duty, std::size_t rate, std::size_t
   std::size_t faults = 0, echoed = 0;
   std::vector<bridge> all;
   std::multimap<radio_time, std::size_t> due;
-  for (std::size_t i = 0; i < agents; ++i) {
-    const auto watch = [&, i](const transmission& packet, radio_time) {
-      const auto length = plan.modulation.time_on_air(packet.bytes + 13);
-      faults += packet.bytes > plan.payload_max || (region == lora_region::us915 && length > 400ms);
-      stations[packet.from * (i + 1)][packet.start] = length;
-    };
-    all.emplace_back(bridge::parts{
-        {{.kind = starling::link::radio_class::lora, .data_rate = rate, .loss = 0.1}, region},
-        256,
-        channel,
-        std::make_unique<echoing_agent>(),
-        air(i),
-        {},
-        watch});
+  for (std::uint32_t i = 0; i < agents; ++i) {
+    const auto medium = std::make_shared<emulated_medium>(
+        [&, i](std::size_t sender, radio_time start, radio_time length) {
+          faults += length > plan.modulation.time_on_air(plan.payload_max + 13) ||
+                    (region == lora_region::us915 && length > 400ms);
+          stations[sender * (i + 1)][start] = length;
+        });
+    const auto link = std::make_shared<radio>(
+        starling::link::radio{
+            .kind = starling::link::radio_class::lora, .data_rate = rate, .loss = 0.1},
+        region);
+    const starling::messages::agent_address address{2 * i};
+    medium->add_station(address,
+                        {packet_line(std::make_unique<echoing_agent>(address)), link, air(i)});
+    all.emplace_back(bridge::parts{link, 256, channel, medium, 0, addressing::on});
     all.back().ask(block, {});
     due.emplace(0s, i);
   }
@@ -134,10 +111,7 @@ echo_cost echo_over(const starling::link::radio& options, const line_faults& fau
   auto owned = std::make_unique<slow_line>();
   auto& line = *owned;
   line.faults = faults;
-  bridge gateway({{options, lora_region::us915},
-                  256,
-                  std::make_shared<airtime_scheduler>(1),
-                  std::move(owned)});
+  auto gateway = bridge_over(std::move(owned), options);
   const auto echo = [&](std::size_t size) {
     const auto block = support::noise(size, line.random);
     gateway.ask(block, line.now);
@@ -179,11 +153,8 @@ TEST_CASE("half an answer outlasts a short silence, and is fetched anew after a 
     const auto block = support::noise(1000, random);
     auto line = std::make_unique<echoing_agent>();
     auto& agent = *line;
-    bridge gateway(
-        {{{.kind = starling::link::radio_class::lora, .data_rate = 3}, lora_region::us915},
-         256,
-         std::make_shared<airtime_scheduler>(1),
-         std::move(line)});
+    auto gateway =
+        bridge_over(std::move(line), {.kind = starling::link::radio_class::lora, .data_rate = 3});
     const auto due = [&] { return gateway.next_deadline().value(); };
     gateway.ask(block, {});
     while (gateway.counts().packets_up == 0) gateway.step(due());
@@ -200,6 +171,22 @@ TEST_CASE("half an answer outlasts a short silence, and is fetched anew after a 
   CHECK(resumed.answers_timed_out == 0);
   CHECK(anew.answers_timed_out == 1);
   CHECK(anew.packets_up == resumed.packets_up + 1);
+}
+
+TEST_CASE(
+    "a negotiation reaches an agent with an address at once, and an older one after two polls") {
+  for (const bool is_older : {false, true}) {
+    const starling::messages::agent_address address{2};
+    auto gateway = bridge_over(
+        std::make_unique<echoing_agent>(is_older ? std::nullopt : std::optional(address)),
+        {.kind = starling::link::radio_class::lora, .data_rate = 3}, addressing::negotiated);
+    const std::vector block(17, std::byte{1});
+    gateway.ask(block, {});
+    std::optional<std::span<std::byte>> answer;
+    while (!answer && gateway.next_deadline() < 1h) answer = gateway.step(*gateway.next_deadline());
+    CHECK(std::ranges::equal(answer.value(), block));
+    CHECK(gateway.counts().polls_unanswered == (is_older ? 2 : 0));
+  }
 }
 
 TEST_CASE("an agent behind a slow line sends each packet once") {

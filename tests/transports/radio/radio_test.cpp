@@ -33,6 +33,17 @@ TEST_CASE("on virtual time BLE is paced, and its MTU rises after the first packe
   CHECK(arrivals.at(0) == 37500us);
 }
 
+TEST_CASE("a KISS modem's longer preamble counts as airtime") {
+  const auto extra = [](std::size_t rate) {
+    const radio plain({.kind = lora, .data_rate = rate}, {});
+    const radio kiss({.kind = lora, .data_rate = rate, .modem = starling::link::modem_kind::kiss},
+                     {});
+    return kiss.airtime(20) - plain.airtime(20);
+  };
+  CHECK(extra(5) == (24 - 8) * 1024us);
+  CHECK(extra(0) == (18 - 8) * 32768us);
+}
+
 TEST_CASE("a wire is paced at ten bits a byte at its baud rate") {
   CHECK(radio({}, {}).airtime(91) == 100 * 87us);
   CHECK(radio({.baud = 9600}, {}).airtime(91) == 100 * 1042us);

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "actors/core/external/work_tracker.hpp"
+#include "actors/core/plan/board_gateway.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/swarm/monitor/deadline_advice.hpp"
 #include "actors/core/swarm/monitor/update_verdicts.hpp"
@@ -162,6 +163,14 @@ bool progress::is_root(node_id member) const {
 
 void progress::interrupt() {
   if (agreement_ && stopped()) agreement_->abort();
+  const auto failure = plan_->boards ? plan_->boards->failure() : std::nullopt;
+  if (failure && !stopped()) {
+    stopped_by_ =
+        failure->round.value == 1 ? stop_reason::nothing_trained : stop_reason::quorum_lost;
+    result_.detail = "no board could train in round " + std::to_string(failure->round.value) +
+                     "\nhint: check each agent's port, keys and samples; the wait for them is "
+                     "rounds.deadlines_missed_max × rounds.deadline";
+  }
   if (!stopped()) stopped_by_ = stop_reason::interrupted;
   save_last_round();
 }

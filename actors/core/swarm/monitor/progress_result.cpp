@@ -8,6 +8,7 @@
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/jury/defence.hpp"
+#include "actors/core/plan/board_gateway.hpp"
 #include "actors/core/plan/monitored_figure.hpp"
 #include "actors/core/plan/personal_history_driver.hpp"
 #include "actors/core/plan/registry.hpp"
@@ -272,7 +273,9 @@ void progress::warn_of_shapes(const member_report& report) {
 run_result progress::own_result() const {
   run_result r = result_;
   r.stopped_by = stopped_by_.value_or(stop_reason::interrupted);
-  if (r.stopped_by == stop_reason::quorum_lost) r.detail += deadline_advice(*plan_, r.rounds);
+  const bool lacks_boards = plan_->boards && plan_->boards->failure();
+  if (r.stopped_by == stop_reason::quorum_lost && !lacks_boards)
+    r.detail += deadline_advice(*plan_, r.rounds);
   take_best(r);
   if (plan_->split) plan_->split->complete(*plan_, node_models_, {last_evaluated_}, r);
   if (plan_->search) return r;

@@ -24,6 +24,7 @@ TEST_CASE("an agent with another key, or without its signature, is given up and 
                  signs ? messages::agent_credentials{test_rig::page.secret, {{1}}}
                        : messages::agent_credentials{});
     CHECK(rig.work(order).empty());
-    CHECK(std::string(rig.talk.failure()) == (signs ? "bad_signature" : "other_key"));
+    CHECK(rig.talk.failure() ==
+          (signs ? actors::agent_rejection::bad_signature : actors::agent_rejection::other_key));
   }
 }

@@ -30,6 +30,10 @@ TEST_CASE("the spare cipher gives libsodium's bytes") {
     spare::chacha20(ours, 1, nonce.data(), key.data());
     REQUIRE(ours == theirs);
     REQUIRE(spare::tag_of(ours, nonce.data(), key.data()) == tag);
+    crypto_aead_chacha20poly1305_ietf_encrypt_detached(theirs.data(), tag.data(), nullptr,
+                                                       theirs.data(), 0, ours.data(), ours.size(),
+                                                       nullptr, nonce.data(), key.data());
+    REQUIRE(spare::tag_of({}, nonce.data(), key.data(), ours) == tag);
     ours = theirs = key;
     spare::hchacha20(ours.data(), nonce.data(), key.data());
     crypto_core_hchacha20(theirs.data(), nonce.data(), key.data(), nullptr);
