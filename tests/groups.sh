@@ -47,7 +47,7 @@ group_order() {
 
 # CI always runs the first two.
 group slow 16 . ''
-group shipped 8 . "iproute2 python3-torch ${packages_package[*]}"
+group shipped 8 . "curl iproute2 python3-torch ${packages_package[*]}"
 python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/.*/(task|calls))/'
 python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
 group python 3 "$python_paths" \
@@ -95,10 +95,10 @@ group network 14 \
   "$network_paths|/integration/healing/" \
   'iproute2 iptables nftables miniupnpd'
 firmware_paths='firmware|c_agent|anywhere|/gateway/'
-group firmware 11 \
-  "$firmware_paths|^(messages|transports/radio|optimizers/embedded|actors/edge)/" \
+group firmware 15 \
+  "$firmware_paths|^(messages|transports/(radio|framing)|optimizers/embedded|actors/edge)/" \
   "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack \
-libmsgpack-dev iproute2 ${packages_firmware_riscv[*]} arduino-builder xxd"
+libmsgpack-dev iproute2 ${packages_firmware_riscv[*]} arduino-builder xxd direwolf"
 group robots 3 \
   '/(ros|robots|reinforcement)/|/ros\.txt$' \
   'iproute2 libfastrtps-dev python3-venv'

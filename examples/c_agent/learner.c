@@ -3,10 +3,9 @@
 #include <math.h>
 #include <string.h>
 
-enum { inputs_max = 128, classes_max = 16, parameters_max = (inputs_max + 1) * classes_max };
 enum { sample_bytes = 6240, head_bytes = 10, part_max = 976, one = 1 << 20, limit = 128 * one };
 enum { set_up, change_model, train, next_part, status, update };
-enum { fine, not_understood, too_large };
+enum { takes_addresses = 1, takes_broadcasts = 2 };
 
 static size_t inputs, classes, dimension;
 static int32_t model[parameters_max];
@@ -46,6 +45,11 @@ static int add_change(const uint8_t* change, size_t size) {
     model[i] = (int32_t)(sum >= limit ? limit - 1 : sum < -limit ? -limit : sum);
   }
   return fine;
+}
+
+int take_change(const uint8_t* change, size_t size, int from_zeros, uint32_t expected) {
+  if (from_zeros) memset(model, 0, sizeof model);
+  return add_change(change, size) == fine && checksum() == expected;
 }
 
 /* One step of SGD. Returns the loss before it. */
@@ -142,6 +146,11 @@ static int set_shape(const uint32_t field[5]) {
   return fine;
 }
 
+void answer_status(uint32_t problem, msgpack_packer* response) {
+  pack_numbers(response, 4,
+               (uint32_t[]){status, problem, checksum(), takes_addresses | takes_broadcasts}, 4);
+}
+
 void answer_message(const msgpack_object* request, msgpack_packer* response) {
   const size_t count = request->type == MSGPACK_OBJECT_ARRAY ? request->via.array.size : 0;
   const msgpack_object* given = request->via.array.ptr;
@@ -163,5 +172,5 @@ void answer_message(const msgpack_object* request, msgpack_packer* response) {
   if (field[0] == set_up && count >= 5) problem = set_shape(field);
   if (field[0] == change_model && count >= 2 && given[1].type == MSGPACK_OBJECT_BIN)
     problem = add_change((const uint8_t*)given[1].via.bin.ptr, given[1].via.bin.size);
-  pack_numbers(response, 3, (uint32_t[]){status, problem, checksum()}, 3);
+  answer_status(problem, response);
 }

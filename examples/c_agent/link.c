@@ -2,8 +2,9 @@
 
 #include <string.h>
 
-enum { packet_max = 256, frame_max = 1 + packet_max + 4, padded_max = block_max + 256 };
-enum { radio_port, sample_port, log_port, echo_port };
+enum { packet_max = 256, frame_max = 1 + address_bytes + packet_max + 4 };
+enum { padded_max = block_max + 256 };
+enum { radio_port, sample_port, log_port, echo_port, addressed_port };
 
 static uint32_t crc32(const uint8_t* bytes, size_t size) {
   uint32_t crc = ~0U;
@@ -90,7 +91,20 @@ struct link {
   struct symbols request;
   uint8_t response[block_max];
   size_t response_size;
+  const uint8_t* address; /* NULL until the gateway has used it */
 };
+
+static void send_packet(const struct link* link, const uint8_t* packet, size_t size, FILE* out) {
+  if (link->address == NULL) {
+    send_frame(out, radio_port, packet, size);
+    return;
+  }
+  uint8_t addressed[address_bytes + packet_max];
+  memcpy(addressed, link->address, address_bytes);
+  addressed[0] |= 1;
+  memcpy(addressed + address_bytes, packet, size);
+  send_frame(out, addressed_port, addressed, address_bytes + size);
+}
 
 static void take_fragment(struct link* link, const uint8_t* packet, size_t size,
                           struct handlers agent) {
@@ -120,7 +134,7 @@ static void answer_poll(const struct link* link, const uint8_t poll[6], FILE* ou
   const int is_known = got->needed > 0 && got->block == poll[0];
   uint8_t packet[packet_max] = {poll[0], is_known ? got->needed - got->held : 0};
   if (!is_known || got->held < got->needed) {
-    send_frame(out, radio_port, packet, 4);
+    send_packet(link, packet, 4, out);
     return;
   }
   const size_t size_max = poll[2], per_packet = poll[5], size = link->response_size;
@@ -138,7 +152,7 @@ static void answer_poll(const struct link* link, const uint8_t poll[6], FILE* ou
     packet[1] = (uint8_t)(poll[1] + sent);
     for (size_t i = 0; i < per_packet && sent < wanted; ++i, ++sent, at += all.size)
       compute_symbol(&all, (uint8_t)(poll[1] + sent), packet + at);
-    send_frame(out, radio_port, packet, at);
+    send_packet(link, packet, at, out);
   }
 }
 
@@ -150,7 +164,18 @@ void serve(FILE* in, FILE* out, struct handlers agent) {
     --size;
     if (frame[0] == sample_port) agent.observe(payload, size);
     if (frame[0] == echo_port) send_frame(out, echo_port, payload, 0);
-    if (frame[0] != radio_port || size < 5) continue;
+    if (frame[0] == addressed_port && size >= address_bytes) {
+      if (memcmp(payload, agent.address, address_bytes) != 0) {
+        agent.overhear(payload, size);
+        continue;
+      }
+      link.address = agent.address;
+      payload += address_bytes;
+      size -= address_bytes;
+    } else if (frame[0] != radio_port || link.address != NULL) {
+      continue;
+    }
+    if (size < 5) continue;
     if (payload[3] != 0) {
       take_fragment(&link, payload, size, agent);
     } else if (size == 6) {

@@ -8,6 +8,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "broadcast.h"
 #include "learner.h"
 #include "link.h"
 
@@ -41,15 +42,11 @@ static size_t answer(const uint8_t* request, size_t size, uint8_t response[block
     return 0;
   received = counter;
 
-  msgpack_unpacked parsed;
   msgpack_sbuffer reply;
   msgpack_packer packer;
-  msgpack_unpacked_init(&parsed);
   msgpack_sbuffer_init(&reply);
   msgpack_packer_init(&packer, &reply, msgpack_sbuffer_write);
-  if (msgpack_unpack_next(&parsed, (const char*)message, length, NULL) != MSGPACK_UNPACK_SUCCESS)
-    parsed.data.type = MSGPACK_OBJECT_NIL;
-  answer_message(&parsed.data, &packer);
+  answer_request(message, length, session_key, &packer);
 
   ++sent;
   nonce[0] = 1;
@@ -58,7 +55,6 @@ static size_t answer(const uint8_t* request, size_t size, uint8_t response[block
                                             (const uint8_t*)reply.data, reply.size, NULL, 0, NULL,
                                             nonce, session_key);
   msgpack_sbuffer_destroy(&reply);
-  msgpack_unpacked_destroy(&parsed);
   return counter_bytes + length;
 }
 
@@ -78,6 +74,10 @@ int main(int count, char** words) {
     return 2;
   }
   fclose(file);
+  uint8_t derived[32];
+  crypto_core_hchacha20(derived, (const uint8_t*)"starling packet", page + 8, NULL);
+  const struct handlers agent = {
+      answer, take_sample, overhear, {derived[0] & 0xfe, derived[1], derived[2], derived[3]}};
   strcpy(address.sun_path, words[2]);
   signal(SIGPIPE, SIG_IGN);
   struct stat earlier;
@@ -92,7 +92,7 @@ int main(int count, char** words) {
   for (int line; (line = accept(listener, NULL, NULL)) >= 0;) {
     FILE* in = fdopen(line, "rb");
     FILE* out = fdopen(dup(line), "wb");
-    serve(in, out, (struct handlers){answer, take_sample});
+    serve(in, out, agent);
     fclose(in);
     fclose(out);
   }

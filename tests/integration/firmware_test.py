@@ -139,13 +139,13 @@ class Firmware(unittest.TestCase):
 
     def test_a_late_update_counts_in_a_later_round_unless_it_is_too_stale(self):
         self.write({"link": "lora", "data_rate": 5, "drift": 0})
-        sets = "rounds.deadline=5s", "rounds.max=20"
+        sets = "swarm.nodes=2", "rounds.deadline=5s", "rounds.max=20"
         result = self.run_swarm(*sets)
         self.assertEqual(result["trace_hash"], self.run_swarm(*sets)["trace_hash"])
         counted = result["agents"]["leaf0"]
         self.assertEqual(counted["updates_stale"] + counted["rounds_missed"], 20)
         self.assertGreater(result["accuracy"], 0.3)
-        strict = self.run_swarm(*sets, "rounds.staleness_max=0", status=1)["agents"]["leaf0"]
+        strict = self.run_swarm(*sets, "rounds.staleness_max=0")["agents"]["leaf0"]
         self.assertEqual(strict["refused too_stale"] + strict["rounds_missed"], 20)
 
     def test_a_gateway_among_hosts_serves_its_agents(self):
@@ -176,10 +176,8 @@ class Firmware(unittest.TestCase):
         self.assertIn("agent leaf0 is rejected: other_key", self.said)
 
     def test_an_image_without_libsodium_learns_its_own_samples_through_mosquitto(self):
-        rows = [f"{(-1) ** i},{i % 7 / 7},{i % 2}\n" for i in range(200)]
-        (self.folder / "rows.csv").write_text("".join(["x,y,label\n", *rows]))
         build = (ROOT / "deploy/firmware/build.sh", "--symmetric", "--out", ".", "mps2-an385",
-                 "--profile", "embedded_min", "--samples", "rows.csv")
+                 "--profile", "embedded_min", "--samples", self.signs_table())
         self.call(*build, "--parameters", "5000", status=1)
         self.assertIn("more parameters than the profile has room for", self.said)
         self.call(*build, "--parameters", "6")
@@ -205,6 +203,46 @@ class Firmware(unittest.TestCase):
         result = self.run_swarm("data.kind=csv", "data.path=rows.csv", "data.scale=none",
                                 virtual=False)
         self.assertEqual((result["agents"]["leaf0"]["updates"], result["accuracy"]), (3, 1))
+
+    def test_an_image_of_release_0_4_trains_on_a_medium_of_its_own(self):
+        released = subprocess.run(["git", "-C", ROOT, "archive", "9fc7fca9"], capture_output=True)
+        if released.returncode != 0:
+            self.skipTest("this clone lacks the release")
+        subprocess.run(["tar", "-x", "-C", self.folder], input=released.stdout, check=True)
+        self.call(self.folder / "deploy/firmware/build.sh", "--sodium", IMAGES / "libsodium",
+                  "--profile", "embedded_min", "--samples", self.signs_table(), "mps2-an386")
+        image = self.folder / "build/firmware/mps2-an386/embedded_min.elf"
+        self.enrolled(image, "unix:line,server=on,wait=off", port="unix:line", link="lora",
+                      data_rate=5, samples="own")
+        result = self.run_swarm("data.kind=csv", "data.path=rows.csv", "data.scale=none",
+                                virtual=False)
+        counts = result["agents"]["leaf0"]
+        self.assertEqual((counts["updates"], counts["final_models"], result["accuracy"]), (3, 1, 1))
+        self.write(*[{"port": "qemu:mps2-an386", "link": "lora", "drift": 0}] * 2, speed=10_000,
+                   images=str(image.parents[1]))
+        result = self.run_swarm("swarm.nodes=2")
+        self.assertEqual([one["updates"] for one in result["agents"].values()], [3, 3])
+
+    def test_gateways_wait_for_each_others_boards_and_fail_if_none_has_samples(self):
+        fleet = hosts.Fleet(self.starling, self.folder,
+                            [f"127.0.0.1:{port}" for port in hosts.free_ports(2)])
+        self.addCleanup(fleet.close)
+        fleet.nodes = {"a": 2, "b": 2}
+        ring = SWARM.replace("nodes: 1", "nodes: 4").replace("star", "ring").replace("2min", "4s")
+        for samples, status in ("streamed", 0), ("own", 1):
+            agents = [{"name": f"leaf{i}", "port": "native", "samples": samples if i < 2 else "own"}
+                      for i in range(4)]
+            fleet.write(f"{ring}radio: {json.dumps({'agents': agents})}\nhosts:\n")
+            fleet.start()
+            self.assertEqual(fleet.wait(), {"a": status, "b": status}, fleet.log("a"))
+            self.assertIn("has no samples", fleet.log("b"))
+            self.assertEqual([fleet.result(host)["rounds"] for host in "ab"], [3 - 3 * status] * 2)
+        self.assertIn("no board could train in round 1", fleet.log("a") + fleet.log("b"))
+
+    def signs_table(self):
+        rows = [f"{(-1) ** i},{i % 7 / 7},{i % 2}\n" for i in range(200)]
+        (self.folder / "rows.csv").write_text("".join(["x,y,label\n", *rows]))
+        return "rows.csv"
 
     def test_the_guide_leads_to_a_signed_update(self):
         guide = (ROOT / "docs/guides/firmware.md").read_text(encoding="utf-8")
@@ -240,6 +278,15 @@ class Firmware(unittest.TestCase):
             self.write(agent)
             self.run_swarm(*sets, virtual=False, status=2)
             self.assertIn(says, self.said)
+        shared = {"port": "unix:line", "link": "lora", "samples": "own"}
+        for agents, says in (([{"modem": "kiss"}], "needs a real port"),
+                             ([{"port": "unix:line", "modem": "kiss"}], "samples: own"),
+                             ([{"port": "unix:line"}] * 2, "cable of its own"),
+                             ([{**shared, "link": "ble"}] * 2, "each needs its own"),
+                             ([shared, {**shared, "data_rate": 5}], "shares its port with leaf0")):
+            self.write(*agents)
+            self.run_swarm("swarm.nodes=2", virtual=False, status=2)
+            self.assertIn(says, self.said)
 
     def test_a_board_reads_every_encoding_of_the_msgpack_suite(self):
         suite = pathlib.Path(self.data, "msgpack/msgpack-test-suite.json")
@@ -263,6 +310,7 @@ class Firmware(unittest.TestCase):
         for what, most in {"386 codec flash": 2700, "386 bench encode": 350,
                            "386 bench decode": 400, "386 link flash": 16 << 10,
                            "386 link static_ram": 3 << 10, "385 embedded_min flash": 40 << 10,
+                           "386 embedded_min flash": 22_900 + 2048,
                            "385 embedded_alloc flash": 112 << 10, "500 bench step_f32": 60_000,
                            "500 bench inference_f32": 7100,
                            "500 bench step_and_serialise_16384": 500_000}.items():

@@ -1,10 +1,6 @@
-#if __cplusplus <= 201703L
-#error "Starling's agent needs C++20: use version 3 of the ESP32 core, or compile with -std=gnu++20"
-#endif
-
 #include <cstring>
 
-#include "actors/edge/agent/agent_device.hpp"
+#include "actors/edge/agent/agent_store.hpp"
 #include "deploy/firmware/library/package/src/starling_agent.h"
 #include "deploy/firmware/library/package/src/starling_agent_config.h"
 
@@ -18,7 +14,8 @@ static_assert(sizeof(messages::agent_nonce) == STARLING_AGENT_ENTROPY_BYTES);
 
 actors::agent_memory<STARLING_AGENT_PARAMETERS> model_buffers;
 std::optional<device_type> device;
-starling_agent_writer writer = nullptr;
+starling_agent_writer writer = nullptr;  ///< Or the sender, which has the same type.
+enum class medium : unsigned char { line, radio } started_on = medium::line;
 bool accepts_streamed_samples = false;
 
 /// Writes the inputs after the label's byte; returns false if they are out of range.
@@ -33,11 +30,28 @@ bool quantize(const float* inputs, std::size_t count, sample_buffer& sample) {
   return true;
 }
 
-}  // namespace
+struct board_storage {
+  starling_agent_storage calls;
 
-const char* starling_agent_start(const uint8_t* identity, size_t identity_size,
-                                 const uint8_t entropy[STARLING_AGENT_ENTROPY_BYTES],
-                                 starling_agent_writer write) {
+  [[nodiscard]] bool read(unsigned slot, std::size_t offset, std::span<std::byte> bytes) const {
+    return calls.read(slot, offset, reinterpret_cast<std::uint8_t*>(bytes.data()), bytes.size());
+  }
+  [[nodiscard]] bool write(unsigned slot, std::size_t offset,
+                           std::span<const std::byte> bytes) const {
+    return calls.write(slot, offset, reinterpret_cast<const std::uint8_t*>(bytes.data()),
+                       bytes.size());
+  }
+};
+
+/// None unless the agent has started, and the storage is complete.
+std::optional<actors::agent_store<board_storage>> store_in(const starling_agent_storage* storage) {
+  if (!device || storage == nullptr || storage->read == nullptr || storage->write == nullptr)
+    return std::nullopt;
+  return actors::agent_store<board_storage>({*storage}, device->address());
+}
+
+const char* start(const uint8_t* identity, size_t identity_size, const uint8_t* entropy,
+                  starling_agent_writer write, medium on) {
   device.reset();
   if (identity == nullptr || entropy == nullptr || write == nullptr)
     return "identity, entropy and write must not be null";
@@ -52,13 +66,37 @@ const char* starling_agent_start(const uint8_t* identity, size_t identity_size,
   if (nonce == messages::agent_nonce{})
     return "the entropy is all zeros: use a random number generator";
   writer = write;
+  started_on = on;
   accepts_streamed_samples = page.wired != 0;
   device.emplace(*key, page.signing_seed, nonce, model_buffers);
   return nullptr;
 }
 
+}  // namespace
+
+const char* starling_agent_start(const uint8_t* identity, size_t identity_size,
+                                 const uint8_t entropy[STARLING_AGENT_ENTROPY_BYTES],
+                                 starling_agent_writer write) {
+  return start(identity, identity_size, entropy, write, medium::line);
+}
+
+const char* starling_agent_start_radio(const uint8_t* identity, size_t identity_size,
+                                       const uint8_t entropy[STARLING_AGENT_ENTROPY_BYTES],
+                                       starling_agent_sender send) {
+  return start(identity, identity_size, entropy, send, medium::radio);
+}
+
+bool starling_agent_receive_packet(const uint8_t* packet, size_t size) {
+  if (!device || started_on != medium::radio || packet == nullptr) return false;
+  device->hear_packet(std::as_bytes(std::span(packet, size)), true,
+                      [](std::span<const std::byte> reply) {
+                        writer(reinterpret_cast<const std::uint8_t*>(reply.data()), reply.size());
+                      });
+  return true;
+}
+
 bool starling_agent_receive(const uint8_t* bytes, size_t size) {
-  if (!device) return false;
+  if (!device || started_on != medium::line) return false;
   std::array<std::uint8_t, 64> output;
   std::size_t pending = 0;
   const auto put = [&](std::byte next) {
@@ -84,11 +122,42 @@ bool starling_agent_observe(const float* inputs, size_t count, int label) {
 int starling_agent_predict(const float* inputs, size_t count) {
   sample_buffer sample{};
   if (!device || !quantize(inputs, count, sample)) return -1;
-  if (device->member.round() == 0) return -1;  // the first model is still arriving
   const auto label = device->member.predict(std::span(sample).first(1 + count));
   return label ? static_cast<int>(*label) : -1;
 }
 
 uint32_t starling_agent_round() {
   return device ? device->member.round() : 0;
+}
+
+uint32_t starling_agent_models_received() {
+  return device ? device->member.models_received() : 0;
+}
+
+bool starling_agent_save(const starling_agent_storage* storage) {
+  auto store = store_in(storage);
+  return store && device && store->save_model(device->member);
+}
+
+bool starling_agent_suspend(const starling_agent_storage* storage) {
+  auto store = store_in(storage);
+  if (!store || !device) return false;
+  const auto& member = device->member;
+  if (!member.whole_model().empty()) {
+    if (!store->save_model(member)) return false;
+    if (device->has_session() && member.is_at_rest() &&
+        !store->save_session(device->suspend(), member))
+      return false;
+  }
+  device.reset();
+  return true;
+}
+
+bool starling_agent_restore(const starling_agent_storage* storage) {
+  auto store = store_in(storage);
+  if (!store || !device || device->has_session() || !device->member.whole_model().empty() ||
+      !store->restore_model(device->member))
+    return false;
+  if (const auto session = store->take_session(device->member)) device->resume(*session);
+  return true;
 }

@@ -43,6 +43,15 @@ add_test(NAME ${library}
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/library_test.py $<TARGET_FILE:starling>)
 set_tests_properties(${chips} ${library} PROPERTIES FIXTURES_REQUIRED images TIMEOUT 900)
 
+if(STARLING_RADIO)
+  add_executable(kiss_codec kiss_codec.cpp)
+  target_link_libraries(kiss_codec PRIVATE starling_build starling::transports)
+  set(kiss "firmware: boards share a KISS modem and a channel, and outlast faults")
+  add_test(NAME ${kiss} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kiss_test.py
+    $<TARGET_FILE:starling> $<TARGET_FILE:kiss_codec>)
+  set_tests_properties(${kiss} PROPERTIES FIXTURES_REQUIRED images TIMEOUT 1200)
+endif()
+
 add_executable(agent_api_test agent_api_test.cpp $<TARGET_OBJECTS:starling_test_main>
   ${PROJECT_SOURCE_DIR}/deploy/firmware/library/starling_agent_driver.cpp)
 target_link_libraries(agent_api_test PRIVATE starling_build doctest::doctest starling::deploy)

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import zipfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 IMAGES = ROOT / "build/firmware"
@@ -54,6 +55,32 @@ class BoardCase(unittest.TestCase):
         self.addCleanup(process.kill)
         self.assertIn("waiting for connection", process.stderr.readline())
         return process
+
+
+class LibraryCase(BoardCase):
+    def setUp(self):
+        super().setUp()
+        self.package = self.folder / "build/firmware/starling_agent"
+        self.examples = self.package / "examples"
+        self.write_package()
+
+    def write_package(self, *options):
+        self.call(ROOT / "deploy/firmware/library/package.py", "--out", "build/firmware", *options)
+        with zipfile.ZipFile(self.package.with_suffix(".zip")) as archive:
+            archive.extractall(self.folder / "libraries")
+
+    def build_sdk(self, target, *settings):
+        self.call("cmake", "-GNinja", "-S", ROOT / "tests/integration/firmware/sdk", "-Bsdk",
+                  f"-DPACKAGE={self.package}", *settings)
+        self.call("cmake", "--build", "sdk", "--target", target)
+
+    def build_sketch(self, sketch, out, *options):
+        """With the zipped library, after `build_sdk`. Returns the image."""
+        out.mkdir()
+        self.call("arduino-builder", "-hardware", "/usr/share/arduino-builder",
+                  "-hardware", "sdk/hardware", "-tools", "sdk/hardware", "-libraries", "libraries",
+                  "-fqbn", "qemu:riscv:virt", "-build-path", out, *options, sketch)
+        return out / "contributor.elf"
 
 
 def main():

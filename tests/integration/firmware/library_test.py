@@ -5,18 +5,11 @@ Usage: library_test.py STARLING [UNITTEST OPTION]…   after deploy/firmware/bui
 """
 import json
 import re
-import zipfile
 
-from board_case import GUIDE, ROOT, BoardCase, main, sizes_of
+from board_case import GUIDE, ROOT, LibraryCase, main, sizes_of
 
 
-class Library(BoardCase):
-    def setUp(self):
-        super().setUp()
-        self.call(ROOT / "deploy/firmware/library/package.py", "--out", "build/firmware")
-        self.package = self.folder / "build/firmware/starling_agent"
-        self.examples = self.package / "examples"
-
+class Library(LibraryCase):
     def enrol(self, signs=False):
         """Runs the guide's commands."""
         guide = GUIDE.read_text("utf-8")
@@ -30,16 +23,11 @@ class Library(BoardCase):
         swarm.write_text(swarm.read_text().replace("/dev/ttyUSB0", agent))
         self.call("sh", "-ec", script)
 
-    def build_sdk(self, target, *settings):
-        self.call("cmake", "-GNinja", "-S", ROOT / "tests/integration/firmware/sdk", "-Bsdk",
-                  f"-DPACKAGE={self.package}", *settings)
-        self.call("cmake", "--build", "sdk", "--target", target)
-
-    def train(self, image, parameters):
+    def train(self, image, parameters, board="rv32imc"):
         self.call(ROOT / "deploy/firmware/check_image.py", image)
         self.assertLess(sizes_of(image)["worst_stack"], 4096)
         self.assertEqual(sizes_of(image)["model_buffers"], 12 * parameters)
-        self.boot("rv32imc", "-kernel", image)
+        self.boot(board, "-kernel", image)
         result = self.run_swarm(self.examples / "swarm.yaml", "--set=rounds.deadline=10min")
         self.assertEqual(result["agents"]["board"]["updates"], 5)
         self.assertGreater(result["accuracy"], 0.9)
@@ -55,14 +43,23 @@ class Library(BoardCase):
     def test_arduino_builder_compiles_the_sketch_with_the_zipped_library(self):
         self.enrol()
         self.build_sdk("platform")
-        with zipfile.ZipFile(self.package.with_suffix(".zip")) as archive:
-            archive.extractall(self.folder / "libraries")
-        (self.folder / "out").mkdir()
-        self.call("arduino-builder", "-hardware", "/usr/share/arduino-builder",
-                  "-hardware", "sdk/hardware", "-tools", "sdk/hardware", "-libraries", "libraries",
-                  "-fqbn", "qemu:riscv:virt", "-build-path", self.folder / "out",
-                  self.examples / "Contributor/Contributor.ino")
-        self.train(self.folder / "out/contributor.elf", parameters=2560)
+        image = self.build_sketch(self.examples / "Contributor/Contributor.ino",
+                                  self.folder / "out")
+        self.train(image, parameters=2560)
+
+    def test_a_core_with_cpp11_uses_the_precompiled_library(self):
+        self.write_package("--precompile", "--parameters", "300")
+        self.enrol()
+        self.build_sdk("platform", "-DBOARD=mps2-an386", "-DARDUINO_MCU=cortex-m4",
+                       "-DARDUINO_STANDARD=gnu++11")
+        library = self.folder / "libraries/starling_agent"
+        self.assertIn("precompiled=true", (library / "library.properties").read_text().split())
+        # Debian's builder is older than that property; later ones add these flags themselves.
+        link = "-prefs", f"compiler.libraries.ldflags=-L{library}/src/cortex-m4 -lstarling_agent"
+        sketch = self.examples / "Contributor/Contributor.ino"
+        self.train(self.build_sketch(sketch, self.folder / "out", *link), 300, "mps2-an386")
+        (self.examples / "Radio/identity.h").write_text("0")
+        self.build_sketch(self.examples / "Radio/Radio.ino", self.folder / "radio", *link)
 
     def test_settings_that_cannot_work_stop_the_build(self):
         source = self.package / "src/deploy/firmware/library/starling_agent_driver.cpp"

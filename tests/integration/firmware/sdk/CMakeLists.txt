@@ -1,12 +1,16 @@
-# Builds the ESP-IDF example of the package at PACKAGE for QEMU's RISC-V machine, and writes an
-# Arduino platform for that machine. See stand_in.h.
+# Builds the ESP-IDF example of the package at PACKAGE for one of QEMU's machines, and writes an
+# Arduino platform for that machine, which compiles as ARDUINO_STANDARD. See stand_in.h.
 cmake_minimum_required(VERSION 3.25)
 cmake_path(SET root NORMALIZE ${CMAKE_CURRENT_LIST_DIR}/../../../..)
-include(${root}/deploy/firmware/boards/rv32imc/board.cmake)
+set(BOARD rv32imc CACHE STRING "")
+set(ARDUINO_STANDARD gnu++2b CACHE STRING "")
+set(ARDUINO_MCU rv32imc CACHE STRING "")
+include(${root}/deploy/firmware/boards/${BOARD}/board.cmake)
 project(stand_in_sdk C CXX)
 
 set(core ${PROJECT_BINARY_DIR}/hardware/qemu/riscv/cores/stand_in)
-foreach(header Arduino bootloader_random driver/uart esp_random esp_system freertos/FreeRTOS)
+foreach(header Arduino bootloader_random driver/uart esp_random esp_system freertos/FreeRTOS
+    LittleFS RadioLib)
   file(WRITE ${core}/${header}.h "#include \"${PROJECT_SOURCE_DIR}/stand_in.h\"\n")
 endforeach()
 set(flags "-Os -ffunction-sections -fdata-sections -Wall -Wextra -Werror")
@@ -15,11 +19,12 @@ string(APPEND CMAKE_CXX_FLAGS " ${flags} -std=gnu++2b -fno-exceptions -fno-rtti"
 set(CMAKE_EXE_LINKER_FLAGS
   "-nostartfiles -L${root}/deploy/firmware/boards/runtime -T ${board_script}")
 
-add_library(platform STATIC stand_in.cpp ${board_sources})
+add_library(platform STATIC stand_in.cpp radio_and_files.cpp ${board_sources})
 target_include_directories(platform PRIVATE ${root})
 configure_file(platform.txt hardware/qemu/riscv/platform.txt @ONLY)
 file(WRITE ${core}/../../boards.txt
-  "virt.name=virt\nvirt.build.board=VIRT\nvirt.build.core=stand_in\n")
+  "virt.name=virt\nvirt.build.board=VIRT\nvirt.build.core=stand_in\n"
+  "virt.build.mcu=${ARDUINO_MCU}\n")
 
 macro(idf_component_register)
   cmake_parse_arguments(component "" "" "SRCS;INCLUDE_DIRS" ${ARGN})

@@ -1,5 +1,7 @@
 #include "tests/integration/firmware/sdk/stand_in.h"
 
+#include <array>
+#include <charconv>
 #include <cstring>
 
 #include "deploy/firmware/boards/board.hpp"
@@ -60,10 +62,19 @@ size_t HardwareSerial::println(const char* text) {
   return size + uart_write_bytes(0, "\r\n", 2);
 }
 
+size_t HardwareSerial::print(const char* text) {
+  return uart_write_bytes(0, text, std::strlen(text));
+}
+size_t HardwareSerial::println(int number) {
+  std::array<char, 12> text{};
+  std::to_chars(text.data(), &text.back(), number);
+  return println(text.data());
+}
+
 /// Runs a sketch, unless the program has its own app_main.
 [[gnu::weak]] void app_main() {
   setup();
-  for (;;) loop();
+  for (;; serve_radio()) loop();
 }
 
 void board::run() {

@@ -1,9 +1,10 @@
-// The parts of ESP-IDF and its Arduino core that the library's examples use. Neither SDK is a
-// package that the tests can install. stand_in.cpp implements these on QEMU's RISC-V machine.
+// The parts of ESP-IDF, its Arduino core and RadioLib that the library's examples use. None is a
+// package that the tests can install. The sources beside this file implement them in QEMU.
 #pragma once
 
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #ifdef __cplusplus
 struct HardwareSerial {
@@ -11,11 +12,48 @@ struct HardwareSerial {
   void begin(unsigned long) {}
   int read();
   size_t write(const uint8_t* bytes, size_t size);
+  size_t print(const char* text);
   size_t println(const char* text);
+  size_t println(int number);
 };
 extern HardwareSerial Serial;
 void setup();
 void loop();
+inline void delay(unsigned long) {}
+#define IRAM_ATTR
+
+/// The files are those of QEMU's working folder.
+struct File {
+  int handle;
+  explicit operator bool() const { return handle >= 0; }
+  bool seek(uint32_t position);
+  size_t read(uint8_t* bytes, size_t size);
+  size_t write(const uint8_t* bytes, size_t size);
+  void close();
+};
+struct FileSystem {
+  bool begin(bool) { return true; }
+  bool exists(const char* path);
+  File open(const char* path, const char* mode);
+};
+extern FileSystem LittleFS;
+
+/// A packet crosses the UART as a zero, its size, and its bytes.
+#define RADIOLIB_ERR_NONE 0
+struct Module {
+  constexpr Module(uint32_t, uint32_t, uint32_t, uint32_t) {}
+};
+struct SX1262 {
+  constexpr explicit SX1262(Module*) {}
+  int16_t begin(float, float, uint8_t, uint8_t, uint8_t, int8_t, uint16_t, float) { return 0; }
+  void setPacketReceivedAction(void (*action)());
+  int16_t startReceive();
+  size_t getPacketLength();
+  int16_t readData(uint8_t* bytes, size_t size);
+  int16_t transmit(const uint8_t* bytes, size_t size);
+};
+/// Raises the interrupt if the radio is receiving, and a packet has arrived.
+void serve_radio();
 
 extern "C" {
 #endif

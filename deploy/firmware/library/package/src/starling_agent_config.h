@@ -1,5 +1,6 @@
 // Build settings. Set them with menuconfig in ESP-IDF, with build_flags in PlatformIO, and here for
-// the Arduino IDE. A #define in a sketch does not reach a library.
+// the Arduino IDE. A #define in a sketch does not reach a library, and none reaches a precompiled
+// archive.
 #pragma once
 
 // embedded_min or embedded_alloc, as in the swarm file.
