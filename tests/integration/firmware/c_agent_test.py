@@ -72,7 +72,7 @@ class PlainAgent(BoardCase):
             for row in [["label", *"abcdefgh"], *ROWS]))
         swarm = {"swarm": {"edition": 2, "nodes": 3}, "topology": {"kind": "star"},
                  "rounds": {"max": 8, "deadline": "2min"}, "model": {"kind": "softmax"},
-                 "strategy": {"kind": "sgd", "learning_rate": 0.01, "batch": 8, "local_steps": 5},
+                 "strategy": {"kind": "sgd", "learning_rate": 0.1, "batch": 8, "local_steps": 5},
                  "data": {"kind": "csv", "path": "rows.csv", "scale": "none"},
                  "radio": {"key": "gateway.key", "agents": [
                      {"name": name, "port": "unix:bus", "baud": 4000000, "samples": "own",

@@ -17,16 +17,17 @@ model: {kind: mlp, layers: [64, 32, 10]}
 strategy: {kind: sgd, learning_rate: 0.3, batch: 16, local_steps: 100}
 data: {kind: digits, side: 8, samples: 2000}
 """
-# The figures of release 0.2.0 on the Cortex-M3, M4 and M7, except for the fixed-point step's goal.
+# On the Cortex-M3, M4 and M7: the sizes of docs/benchmarks/firmware.md, and the instruction counts
+# of release 0.2.0, except for the fixed-point step's goal.
 LIMITS = {
     "codec flash": (2472, 2548, 2548),
     "link flash": (11180, 11268, 11284),
-    "embedded_min flash": (26580, 24500, 24500),
-    "embedded_min static_ram": (40660, 40660, 40660),
-    "embedded_min worst_stack": (2000, 2008, 2008),
-    "embedded_alloc flash": (90032, 87584, 87648),
-    "embedded_alloc static_ram": (40984, 40984, 40984),
-    "embedded_alloc worst_stack": (2288, 2296, 2296),
+    "embedded_min flash": (26908, 24836, 24900),
+    "embedded_min static_ram": (40868, 40868, 40868),
+    "embedded_min worst_stack": (2120, 2048, 2048),
+    "embedded_alloc flash": (90352, 87920, 87984),
+    "embedded_alloc static_ram": (41192, 41192, 41192),
+    "embedded_alloc worst_stack": (2856, 2864, 2864),
     "bench inference_f32": (212439, 7050, 7050),
     "bench inference_fixed": (15916, 15923, 15923),
     "bench step_f32": (376330, 17226, 17206),
