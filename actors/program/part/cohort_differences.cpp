@@ -8,32 +8,34 @@
 
 namespace starling::programs {
 
-std::size_t cohort_differences::add(const std::vector<std::uint64_t>& left_out) {
+std::optional<std::size_t> cohort_differences::add(const std::vector<std::uint64_t>& left_out) {
   if (std::ranges::count(cohorts_, left_out) > 0) return 0;
   for (const auto& earlier : cohorts_) {
     std::vector<std::uint64_t> differing;
     std::ranges::set_symmetric_difference(earlier, left_out, std::back_inserter(differing));
     if (differing.size() < smallest_) return differing.size();
   }
+  if (cohorts_.size() == cohorts_max) return std::nullopt;
   cohorts_.push_back(left_out);
-  const auto rows = cohorts_.size() > 2 && cohorts_.size() <= 32 ? by_combination() : 0;
-  if (rows > 0) cohorts_.pop_back();
+  const auto rows = cohorts_.size() > 2 ? by_combination() : 0;
+  if (rows != 0U) cohorts_.pop_back();
   return rows;
 }
 
 // The cohorts divide the table into parts. If on the large parts the last cohort is a linear
 // combination of the others, what remains of it lies in the small parts.
-std::size_t cohort_differences::by_combination() const {
-  constexpr std::size_t parts_max = 4096;
-  std::unordered_map<std::uint64_t, std::uint32_t> lacking;  // by line: the cohorts that lack it
+std::optional<std::size_t> cohort_differences::by_combination() const {
+  std::unordered_map<std::uint64_t, std::uint64_t> lacking;  // by line: the cohorts that lack it
   for (std::size_t i = 0; i < cohorts_.size(); ++i) {
-    for (const auto line : cohorts_[i]) lacking[line] |= 1U << i;
+    for (const auto line : cohorts_[i]) lacking[line] |= std::uint64_t{1} << i;
   }
-  std::map<std::uint32_t, std::size_t> sizes;
+  std::map<std::uint64_t, std::size_t> sizes;
   for (const auto& line : lacking) ++sizes[line.second];
   if (const auto shared = rows_ - lacking.size(); shared > 0) sizes[0] = shared;
-  if (sizes.size() > parts_max) return 0;
-  const std::vector<std::pair<std::uint32_t, std::size_t>> parts(sizes.begin(), sizes.end());
+  if (std::ranges::none_of(sizes, [this](const auto& part) { return part.second < smallest_; }))
+    return 0;
+  if (sizes.size() > parts_max) return std::nullopt;
+  const std::vector<std::pair<std::uint64_t, std::size_t>> parts(sizes.begin(), sizes.end());
   const auto on_large_parts = [&](const std::vector<double>& a, const std::vector<double>& b) {
     double sum = 0;
     for (std::size_t j = 0; j < parts.size(); ++j)

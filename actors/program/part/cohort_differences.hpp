@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace starling::programs {
@@ -12,15 +13,16 @@ class cohort_differences {
   cohort_differences(std::size_t table_rows, std::size_t smallest_cell)
       : rows_(table_rows), smallest_(smallest_cell) {}
 
+  static constexpr std::size_t cohorts_max = 64;
+  static constexpr std::size_t parts_max = 32'768;  ///< Into which the cohorts divide the table.
+
   /// `left_out`: the ascending lines that a cohort lacks. Returns the few rows that it singles out
-  /// together with the earlier ones; if there are none, 0, and it joins them.
-  ///
-  /// It compares every pair, and all combinations of up to 32 cohorts that divide the table into at
-  /// most 4,096 parts.
-  std::size_t add(const std::vector<std::uint64_t>& left_out);
+  /// together with the earlier ones; if there are none, 0, and it joins them. Nothing: it is
+  /// beyond the limits, so it might single out rows, and does not join them.
+  std::optional<std::size_t> add(const std::vector<std::uint64_t>& left_out);
 
  private:
-  [[nodiscard]] std::size_t by_combination() const;
+  [[nodiscard]] std::optional<std::size_t> by_combination() const;
 
   std::size_t rows_;
   std::size_t smallest_;

@@ -48,6 +48,15 @@ void require_no_small_cell(part_state& state, const std::string& slot, const std
                    {run_cause::small_cell}};
 }
 
+void stop_unchecked_analysis(part_state& state, const std::string& slot) {
+  const std::string text =
+      "the study's filters are too many or too varied to check that their differences leave no "
+      "small cell";
+  if (state.failure || state.withdraw_table(slot, text)) return;
+  state.failure = {
+      part_failure::reason::policy, text + "; use fewer filters", text, {run_cause::small_cell}};
+}
+
 /// What a column adds to the masked count of the rows that differ from all the others.
 double rows_apart(std::span<const double> cells, std::size_t enough) {
   if (const auto rows = optimizers::rows_singled_out(cells, enough))
@@ -242,16 +251,20 @@ void check_cohorts(part_state& state, const install_settings& settings) {
     if (state.has_withdrawn(slot)) continue;
     auto lines = source->excluded_lines();
     const auto rows = filtered.add(lines);
+    if (!rows) stop_unchecked_analysis(state, slot);
     require_no_small_cell(state, slot,
-                          "the difference between its filter and those of other analyses", rows);
-    if (rows > 0) continue;
+                          "the difference between its filter and those of other analyses",
+                          rows.value_or(0));
+    if (rows != 0U) continue;
     for (const auto& column : source->incomplete_lines())
       lines.insert(lines.end(), column.second.begin(), column.second.end());
     std::ranges::sort(lines);
-    if (complete.add(lines) == 0) continue;
+    const auto by_missing_values = complete.add(lines);
+    if (by_missing_values == 0U) continue;
     state.tables.at(slot).remarks.push_back(
         "through missing values, " + slot.substr(0, slot.rfind('.')) +
-        " differs from other analyses by fewer rows than the smallest cell, whose values the "
+        (by_missing_values ? " differs" : " may differ") +
+        " from other analyses by fewer rows than the smallest cell, whose values the "
         "difference can reveal; a filter on is.na() for the whole study prevents that");
   }
 }
