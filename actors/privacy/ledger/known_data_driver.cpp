@@ -8,6 +8,7 @@
 
 #include "actors/system/pending_file_driver.hpp"
 #include "optimizers/core/data/parquet_parts.hpp"
+#include "optimizers/core/data/query_database.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 
 namespace starling::actors {
@@ -38,6 +39,18 @@ struct data_fingerprint {
     return path == other.path || whole == other.whole || (filled >= 32 && 3 * equal >= filled);
   }
 };
+
+/// The database, if the file is a query. Other columns or conditions may select the same rows.
+std::optional<std::string> database_of(const std::filesystem::path& data) {
+  auto text = optimizers::read_part(data, 0, 4096);
+  if (!text || is_directory(data)) return std::nullopt;
+  const auto query =
+      optimizers::split_query(text->substr(text->starts_with("\xef\xbb\xbf") ? 3 : 0));
+  if (!query) return std::nullopt;
+  std::error_code no_file;
+  const auto file = canonical(data.parent_path() / query->address, no_file);
+  return no_file ? query->address : file.string();
+}
 
 /// For a folder, a line for each file, with its name, its size and a piece from its middle.
 std::string lines_of_data(const std::filesystem::path& data) {
@@ -93,11 +106,14 @@ std::string recognise_data(
   if (!is_regular_file(data) && !is_directory(data)) return {};
   data_fingerprint own{canonical(data), last_write_time(data).time_since_epoch().count(), 0, {}};
   const auto folder = absolute(ledger).parent_path();
-  if (const auto stored = fingerprint_beside(ledger);
-      stored.path == own.path && stored.changed == own.changed) {
+  const auto database = database_of(data);
+  if (database) sketch_lines(*database, own);
+  if (const auto stored = fingerprint_beside(ledger); stored.path == own.path &&
+                                                      stored.changed == own.changed &&
+                                                      (!database || stored.whole == own.whole)) {
     own = stored;
   } else {
-    sketch_lines(lines_of_data(data), own);
+    if (!database) sketch_lines(lines_of_data(data), own);
     create_directories(folder);
     auto problem = pending_file(ledger.string() + ".data")
                        .replace_with(nlohmann::json(own).dump(
@@ -110,7 +126,8 @@ std::string recognise_data(
         (exists(ledger) && equivalent(other, ledger)) || (is_candidate && !is_candidate(other)) ||
         !fingerprint_beside(other).matches(own))
       continue;
-    const auto found = data.string() + " has the rows of the data behind " + other.string();
+    const auto found = data.string() + (database ? " reads the database" : " has the rows") +
+                       " of the data behind " + other.string();
     if (exists(ledger))
       return found + ", but another ledger: the privacy spent on these rows is that of both";
     create_symlink(other.filename(), ledger);

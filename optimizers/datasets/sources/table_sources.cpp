@@ -7,6 +7,7 @@
 #include <stdexcept>
 
 #include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/query_database.hpp"
 #include "optimizers/core/data/table_records.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/datasets/sources/table_file_driver.hpp"
@@ -35,22 +36,17 @@ messages::result<std::string, data_error> read_piped_table(std::istream& in) {
 
 /// The address is never quoted, in case it holds a password.
 std::shared_ptr<typed_source> open_query(std::string text, const std::filesystem::path& folder) {
-  std::ranges::replace(text, '\r', '\n');
-  constexpr auto key = "database:"sv;
-  const auto end = std::min(text.find_first_of("\r\n", text.find("--")), text.size());
-  const auto start = text.find_first_not_of("- \t\r\n");
-  if (start >= end || in_small_letters(text.substr(start, key.size())) != key) {
+  const auto parts = split_query(std::move(text));
+  if (!parts) {
     throw std::runtime_error(
         "its first line must be `-- database: FILE` or `-- database: postgresql://USER@HOST/NAME`");
   }
-  auto address = text.substr(start + key.size(), end - start - key.size());
-  address.erase(0, address.find_first_not_of(" \t"));
-  address.erase(address.find_last_not_of(" \t") + 1);
+  const auto& [address, statement] = *parts;
   std::error_code absent;
   const bool has_keys = address.find('=') < address.find('/') && !exists(folder / address, absent);
   if (has_keys || address.starts_with("postgresql://") || address.starts_with("postgres://"))
-    return open_postgresql(address, text.substr(end));
-  if (address.find("://") == address.npos) return open_sqlite(folder / address, text.substr(end));
+    return open_postgresql(address, statement);
+  if (address.find("://") == address.npos) return open_sqlite(folder / address, statement);
   throw std::runtime_error("the database must be an SQLite file or begin with postgresql://");
 }
 
