@@ -174,4 +174,13 @@ void sqlite_database::truncate_log() {
                             nullptr);
 }
 
+bool sqlite_database::truncate_log_at_once() {
+  const auto lock_wait = static_cast<int>(number("PRAGMA busy_timeout"));
+  stop_waiting_for_locks();
+  const int code = sqlite3_wal_checkpoint_v2(connection_.get(), nullptr, SQLITE_CHECKPOINT_TRUNCATE,
+                                             nullptr, nullptr);
+  sqlite3_busy_timeout(connection_.get(), lock_wait);
+  return code == SQLITE_OK;
+}
+
 }  // namespace starling::actors

@@ -143,6 +143,8 @@ class sqlite_database {
   void sync_file();
   /// A checkpoint that also gives the log's space back, if all of it was folded in.
   void truncate_log();
+  /// The same without waiting for readers. Returns whether the log is empty.
+  bool truncate_log_at_once();
 
  private:
   struct log_size {

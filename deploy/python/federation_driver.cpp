@@ -23,10 +23,7 @@ json act_as_researcher(const std::string& folder, const std::string& action, con
     for (const auto& id : given.at("runs")) runs.push_back(self.inspect(id));
     return differences_of(runs);
   }
-  if (action == "delete") {
-    self.erase(given.at("run"), given.at("reason"));
-    return nullptr;
-  }
+  if (action == "delete") return self.erase(given.at("run"), given.at("reason"));
   if (action != "fetch") return self.run(given.at("run"), action, given.value("body", json()));
   const auto run = self.fetch(given.at("run"), given.value("folder", ""));
   const auto& results = run.results;

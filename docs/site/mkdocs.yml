@@ -324,5 +324,6 @@ nav:
           - docs/decisions/0059-one-schema-from-profiles.md
           - docs/decisions/0060-a-script-runs-as-its-author-runs-it.md
           - docs/decisions/0061-boards-share-a-channel.md
+          - docs/decisions/0062-the-record-is-the-state.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

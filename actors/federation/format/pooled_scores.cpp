@@ -4,15 +4,20 @@
 #include <cmath>
 
 #include "messages/text/listed.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 
 namespace starling::actors::federation {
 
 namespace {
 
-/// Of two classes, that of the threshold or else the rarer one. Empty for more.
+/// Of two classes, that of the threshold, that which means yes, or else the rarer one. Empty for
+/// more.
 std::string positive_class_of(const score_counts& pooled) {
   if (pooled.classes.size() != 2) return {};
   if (pooled.positive >= 0) return pooled.classes[static_cast<std::size_t>(pooled.positive)];
+  const auto first = optimizers::read_boolean(pooled.classes[0]);
+  const auto second = optimizers::read_boolean(pooled.classes[1]);
+  if (first && second && first != second) return pooled.classes[*first ? 0 : 1];
   return pooled
       .classes[!pooled.class_rows.empty() && pooled.class_rows[0] < pooled.class_rows[1] ? 0 : 1];
 }
@@ -70,10 +75,19 @@ void warn_of_scores(const score_counts& pooled, checked_results& into) {
                                    {&score_counts::risks, "AUC and calibration"}}) {
     const auto missing = sites_without(part, into);
     if (missing.empty() && !(pooled.*part).empty()) continue;
+    const auto old_sites = std::ranges::count_if(missing, [&](const auto& site) {
+      return into.by_site.at(site).provenance.version.empty();
+    });
+    const std::string of_release = "a site of release 0.3.0 sends no counts";
+    const std::string of_cell =
+        "a site withholds counts below its smallest cell, unless privacy.epsilon adds noise";
     warnings.push_back(
         std::string("the pooled ") + what +
         ((pooled.*part).empty() ? " are missing" : " leave out " + messages::listed(missing)) +
-        ": a site withholds counts below its smallest cell, unless privacy.epsilon adds noise");
+        ": " +
+        (old_sites == 0                     ? of_cell
+         : old_sites == std::ssize(missing) ? of_release
+                                            : (of_release + ", and ").append(of_cell)));
   }
 }
 
@@ -92,7 +106,7 @@ void add_auc_within_sites(checked_results& into) {
 }  // namespace
 
 void pool_scores(const run_plan& plan, checked_results& into) {
-  const bool is_evaluation = plan.kind == "evaluation";
+  const bool is_evaluation = plan.kind == run_kind::evaluation;
   std::vector<score_counts> all;
   for (const auto& entry : into.by_site) {
     if (!entry.second.scores.empty()) all.push_back(entry.second.scores);

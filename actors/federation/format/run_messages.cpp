@@ -28,7 +28,10 @@ json wire_form(const spending_message& one) {
   return {{"spending", one.documents}};
 }
 json wire_form(const welcome_message& one) {
-  return {{"active", one.active}, {"worker", one.worker}, {"protocol", one.protocol}};
+  return {{"active", one.active},
+          {"worker", one.worker},
+          {"protocol", one.protocol},
+          {"record_head", one.record_head}};
 }
 json wire_form(const run_order& one) {
   return {{"order", one}};
@@ -37,7 +40,7 @@ json wire_form(const link_message& one) {
   return {{"run", one.run}, {"link", one.link}};
 }
 json wire_form(const wanted_message& one) {
-  return {{"wanted", one.runs}};
+  return {{"wanted", one.runs}, {"receipts", one.receipts}};
 }
 json wire_form(const site_offer& one) {
   return {{"offer", one}};
@@ -46,7 +49,10 @@ json wire_form(const run_status& one) {
   return {{"status", one}};
 }
 json wire_form(const finished_message& one) {
-  return {{"finished", one.runs}, {"others", one.others}};
+  return {{"finished", one.runs}, {"others", one.others}, {"deleted", one.deleted}};
+}
+json wire_form(const receipt_message& one) {
+  return {{"receipt", one.receipt}, {"request", one.request}};
 }
 json wire_form(const deletion_message& one) {
   return {{"deletion", one.document}};
@@ -112,11 +118,13 @@ std::optional<hub_message> hub_message_in(const json& message) {
   if (message.contains("roster")) return rosters_in(message);
   if (message.contains("spending")) return spending_in(message);
   if (message.contains("link")) return link_message{message.at("run"), message.at("link")};
-  if (message.contains("wanted")) return wanted_message{run_ids_in(message.at("wanted"))};
+  if (message.contains("wanted"))
+    return wanted_message{run_ids_in(message.at("wanted")),
+                          run_ids_in(message.value("receipts", json::array()))};
   if (message.contains("deletion")) return deletion_message{message.at("deletion")};
   if (message.contains("active"))
     return welcome_message{run_ids_in(message.at("active")), message.value("worker", ""),
-                           message.value("protocol", 1)};
+                           message.value("protocol", 1), message.value("record_head", json())};
   if (!message.contains("order")) return std::nullopt;
   auto order = message.at("order").get<run_order>();
   require(messages::is_lowercase_hex(order.id, 40), "a run's id is invalid");
@@ -130,7 +138,10 @@ std::optional<site_message> site_message_in(const json& message) {
   if (message.contains("status")) return message.at("status").get<run_status>();
   if (message.contains("finished"))
     return finished_message{run_ids_in(message.at("finished")),
-                            run_ids_in(message.value("others", json::array()))};
+                            run_ids_in(message.value("others", json::array())),
+                            run_ids_in(message.value("deleted", json::array()))};
+  if (message.contains("receipt"))
+    return receipt_message{message.at("receipt"), message.at("request")};
   if (!message.contains("recovered")) return std::nullopt;
   return recovered_message{message.at("plan"), message.at("recovered").get<run_status>()};
 }

@@ -11,8 +11,8 @@ namespace starling::actors::federation {
 // What hub and sites tell each other. A reader takes the default for a field that an older release
 // does not send. See docs/protocols/federation.md.
 
-/// Of this release. Release 0.3.0 sends none, and counts as 1.
-inline constexpr int protocol_version = 2;
+/// Of this release. Release 0.4.0 has 2. Release 0.3.0 sends none, and counts as 1.
+inline constexpr int protocol_version = 3;
 
 /// Milliseconds since 1970.
 using wall_time = std::int64_t;
@@ -133,9 +133,10 @@ struct site_offer {
   std::string version{};                               ///< Of its program.
   std::map<std::string, catalogue_entry> catalogue{};  ///< By data set.
   std::map<std::string, project_offer> projects{};
+  json record_head{};  ///< A `record_claim`. Null: the hub keeps the one that it has.
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(site_offer, datasets, parallel_runs, protocol,
-                                              version, catalogue, projects)
+                                              version, catalogue, projects, record_head)
   bool operator==(const site_offer&) const = default;
 };
 
@@ -155,6 +156,7 @@ struct welcome_message {
   names active;
   std::string worker;  ///< An invitation for jobs, in base64.
   int protocol = 1;
+  json record_head{};  ///< The latest of this site's offers.
 };
 struct link_message {
   std::string run;
@@ -163,6 +165,7 @@ struct link_message {
 /// The runs whose result the hub lacks.
 struct wanted_message {
   names runs;
+  names receipts{};  ///< The runs that the site has deleted, and the hub does not know of that.
 };
 /// A researcher's signed request to delete a run.
 struct deletion_message {
@@ -174,15 +177,21 @@ using hub_message = std::variant<roster_message, spending_message, welcome_messa
 /// The runs of which a site has a signed result.
 struct finished_message {
   names runs;
-  names others{};  ///< The other runs that it has not deleted.
+  names others{};   ///< The other runs that it has not deleted.
+  names deleted{};  ///< At a researcher's request.
 };
 /// A result that the hub has wanted.
 struct recovered_message {
   json plan;
   run_status status;
 };
+/// The site has no files of a run any more.
+struct receipt_message {
+  json receipt;
+  json request;  ///< The researcher's, which a restored hub lacks.
+};
 using site_message = std::variant<roster_message, spending_message, site_offer, run_status,
-                                  finished_message, recovered_message>;
+                                  finished_message, recovered_message, receipt_message>;
 
 inline constexpr std::size_t offered_results_max = 20'000;
 

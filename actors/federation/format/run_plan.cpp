@@ -7,6 +7,32 @@
 
 namespace starling::actors::federation {
 
+namespace {
+
+/// `entry`: the file with which its code begins.
+bool has_files_of_its_kind(const run_plan& plan, const std::string& entry) {
+  const auto has_only = [&](const char* file) {
+    return plan.files.size() == 1 && plan.files.contains(file);
+  };
+  switch (plan.kind) {
+    case run_kind::training:
+      return plan.files.empty() || has_only(start_model_file);
+    case run_kind::statistics:
+      return has_only("program.onnx");
+    case run_kind::evaluation:
+      return has_only("model.safetensors");
+    case run_kind::check:
+      return plan.files.empty();
+    case run_kind::client:
+      return plan.files.contains(entry) || plan.files.contains("pyproject.toml");
+    case run_kind::flower:
+      break;
+  }
+  return plan.files.contains("pyproject.toml");
+}
+
+}  // namespace
+
 void require_files(const file_list& files) {
   std::size_t pieces = 0;
   for (const auto& [path, hashes] : files) {
@@ -71,19 +97,11 @@ run_plan run_plan::read(const json& document) {
     require(plan.has_code() && (value.is_number() || value.is_boolean() || value.is_string()),
             "only Python code has a config, of numbers, booleans and texts");
   require_files(plan.files);
-  const auto has_only = [&](const char* file) {
-    return plan.files.size() == 1 && plan.files.contains(file);
-  };
   const auto entry = plan.settings.value("script.file", json("client.py"));
   require(entry.is_string() &&
-              (!plan.has_script() || (plan.kind == "client" && plan.files.contains(entry))),
+              (!plan.has_script() || (plan.kind == run_kind::client && plan.files.contains(entry))),
           "the script must be one of the plan's files");
-  require(((plan.kind == "training" || plan.kind == "check") && plan.files.empty()) ||
-              (plan.kind == "training" && has_only(start_model_file)) ||
-              (plan.kind == "statistics" && has_only("program.onnx")) ||
-              (plan.kind == "evaluation" && has_only("model.safetensors")) ||
-              (plan.has_code() && plan.files.contains("pyproject.toml")) ||
-              (plan.kind == "client" && plan.files.contains(entry)),
+  require(has_files_of_its_kind(plan, entry),
           "the plan's files do not fit its kind (code needs --script, client.py, or a Flower app's "
           "pyproject.toml)");
   return plan;

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "actors/federation/format/roster.hpp"
+#include "actors/federation/format/run_kind.hpp"
 
 namespace starling::actors::federation {
 
@@ -28,7 +29,7 @@ struct plan_fields {
   std::string researcher;
   std::string nonce;  ///< The plans of a sweep share it.
   std::string label;
-  std::string kind = "training";  ///< Or statistics, evaluation, check, client or flower.
+  run_kind kind = run_kind::training;
   std::string dataset;
   names sites;  ///< The first that takes part holds the root or the centre.
   std::map<std::string, std::string> peers;
@@ -53,11 +54,15 @@ struct run_plan : plan_fields {
   /// Checks the signature, the form and the limits; not the members or the settings.
   static run_plan read(const json& document);
 
-  [[nodiscard]] bool has_code() const { return kind == "client" || kind == "flower"; }
+  [[nodiscard]] bool has_code() const { return traits_of(kind).has_code; }
   /// Its `script.file` is then one of `files`.
   [[nodiscard]] bool has_script() const { return settings.contains("script.file"); }
-  [[nodiscard]] bool runs_at_each_site() const { return kind == "evaluation" || kind == "check"; }
-  [[nodiscard]] bool trains_in_swarm() const { return kind == "training" || kind == "client"; }
+  [[nodiscard]] bool runs_at_each_site() const {
+    return traits_of(kind).origin == result_origin::each_site;
+  }
+  [[nodiscard]] bool trains_in_swarm() const {
+    return traits_of(kind).origin == result_origin::swarm;
+  }
 
   /// The researcher and these sites must be members, with the keys that the plan names.
   void require_members(const roster& current, const names& taking_part) const;

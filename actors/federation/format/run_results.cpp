@@ -120,7 +120,7 @@ checked_results check_results(const run_plan& plan, const std::map<std::string, 
   std::map<names, names> signers;  // by the sites that they say took part
   for (const auto& [site, document] : documents) {
     auto& result = found.by_site[site] = plan.signed_by_site("site result 1", site, document);
-    if (plan.kind == "evaluation") label_evaluation_of_old_release(result);
+    if (plan.kind == run_kind::evaluation) label_evaluation_of_old_release(result);
     plan.require_selection(result.sites);
     require_files(result.files);
     require(problem_of(result.sums).empty(), site + " has signed malformed arrays");

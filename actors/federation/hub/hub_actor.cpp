@@ -32,7 +32,8 @@ using bridge_side = std::pair<std::shared_ptr<channel_bridge>, std::size_t>;
 
 struct hub_mail {
   std::variant<peer_event, hub_tick, asked<ask_members, std::shared_ptr<const roster>>,
-               asked<ask_view, hub_view>, asked<run_query, json>, asked<ask_if_deleted, bool>,
+               asked<ask_view, hub_view>, asked<run_query, json>,
+               asked<ask_if_deleted, std::optional<deleted_run>>,
                asked<std::string, std::optional<run_record>>, asked<hub_event, hub_effects::answer>,
                asked<json, bridge_side>, asked<ask_to_ignore_sessions, bool>>
       what;
@@ -100,6 +101,7 @@ class hub_actor : public hub_handle::base {
     if (confirm) confirm();
     if (!ignores_sessions_) step(hub_events::time_passed{});
     apply_retention();
+    store_->purge_log();
   }
 
   void apply_retention() {
@@ -110,7 +112,10 @@ class hub_actor : public hub_handle::base {
     }
     auto due = services_.retention > 0 ? store_->ended_before(now - services_.retention) : names();
     std::erase_if(due, [this](const auto& id) { return queued_run(id) != nullptr; });
-    if (!due.empty()) store_->erase(due, nullptr, core_.queue().runs);
+    std::vector<deleted_run> runs;
+    for (const auto& id : due)
+      runs.push_back(deleted_run::of(stored_run(id).value().plan, nullptr));
+    if (!due.empty()) store_->erase(runs, core_.queue().runs);
     for (const auto& id : due)
       services_.log(
           {hub_effects::log::level::info, "run " + short_id(id) + ": deleted by retention", id});
@@ -146,6 +151,8 @@ class hub_actor : public hub_handle::base {
       const auto id = run_plan::read(result->plan).id;
       if (store_->deletion_of(id)) return std::nullopt;
       heard.stored = stored_run(id);
+    } else if (const auto* receipt = std::get_if<receipt_message>(&heard.message)) {
+      heard.stored = stored_run(deletion_request::read(receipt->request).run);
     } else if (auto* status = std::get_if<run_status>(&heard.message);
                status != nullptr && status->state == site_state::finished) {
       if (const auto* run = queued_run(status->id)) add_cosigners(run->order.plan, *status);
@@ -203,16 +210,22 @@ class hub_actor : public hub_handle::base {
   void carry_out(const hub_effects::log& one) const { services_.log(one); }
   void carry_out(const hub_effects::look_up_results& one) {
     hub_events::results_missed missed{one.site, store_->without_result(one.site, one.runs)};
-    for (const auto* ids : {&one.runs, &one.others}) {
-      for (const auto& id : *ids) {
-        if (const auto request = store_->deletion_of(id); request && !request->is_null())
-          missed.deletions.push_back(*request);
-      }
+    const auto unconfirmed = store_->unconfirmed_by(one.site);
+    std::set<std::string> ids(unconfirmed.begin(), unconfirmed.end());
+    for (const auto* listed : {&one.runs, &one.others}) ids.insert(listed->begin(), listed->end());
+    for (const auto& id : ids) {
+      if (const auto run = store_->deletion_of(id); run && !run->request.is_null())
+        missed.deletions.push_back(run->request);
+    }
+    for (const auto& id : one.deleted) {
+      auto run = store_->deletion_of(id);
+      if (!ids.contains(id) && (!run || run->receipts[one.site].is_null()))
+        missed.receipts.push_back(id);
     }
     replies_.emplace_back(std::move(missed));
   }
   void carry_out(const hub_effects::erase_run& one) {
-    store_->erase({one.run}, one.deletion, core_.queue().runs);
+    store_->erase({one.run}, core_.queue().runs);
   }
   void carry_out(const hub_effects::merge_roster& one) {
     if (auto changed = services_.changed_roster(one.document))
@@ -282,8 +295,8 @@ class hub_actor : public hub_handle::base {
     return {std::move(bridge), 0};
   }
 
-  bool answer_to(const ask_if_deleted& question) {
-    return store_->deletion_of(question.prefix).has_value();
+  std::optional<deleted_run> answer_to(const ask_if_deleted& question) {
+    return store_->deletion_of(question.prefix);
   }
 
   json answer_to(const run_query& query) {
@@ -393,8 +406,8 @@ json hub_service::list(run_query query) {
   return state_->ask<json>(std::move(query));
 }
 
-bool hub_service::is_deleted(const std::string& prefix) {
-  return state_->ask<bool>(ask_if_deleted{prefix});
+std::optional<deleted_run> hub_service::deletion_of(const std::string& prefix) {
+  return state_->ask<std::optional<deleted_run>>(ask_if_deleted{prefix});
 }
 
 std::optional<run_record> hub_service::find(const std::string& prefix) {
@@ -406,6 +419,10 @@ hub_effects::answer hub_service::submit(hub_events::plans_submitted what) {
 }
 
 hub_effects::answer hub_service::command(hub_events::run_commanded what) {
+  return state_->ask<hub_effects::answer>(hub_event{std::move(what)});
+}
+
+hub_effects::answer hub_service::command(hub_events::deletion_repeated what) {
   return state_->ask<hub_effects::answer>(hub_event{std::move(what)});
 }
 

@@ -48,11 +48,12 @@ class hub_service {
   hub_view view();
   /// The summaries of those that run or wait, and then of the latest others.
   json list(run_query query);
-  bool is_deleted(const std::string& prefix);
+  std::optional<deleted_run> deletion_of(const std::string& prefix);
   /// None unless exactly one id begins like this.
   std::optional<run_record> find(const std::string& prefix);
   hub_effects::answer submit(hub_events::plans_submitted what);
   hub_effects::answer command(hub_events::run_commanded what);
+  hub_effects::answer command(hub_events::deletion_repeated what);
   /// Takes a site's verified request for a link. Returns the bridge, and the site's side of it.
   std::pair<std::shared_ptr<channel_bridge>, std::size_t> link(const json& request);
   /// Sites that leave from now on are not taken for lost.

@@ -78,6 +78,8 @@ void hub_core::on(const hub_events::site_joined& joined) {
   tell(site, roster_message{roster_.documents()});
   for (auto& message : spending_.messages()) tell(site, std::move(message));
   welcome_message welcome{{}, joined.worker_invitation, protocol_version};
+  if (queue_.offers.contains(joined.peer))
+    welcome.record_head = queue_.offers.at(joined.peer).record_head;
   for (const auto& run : queue_.runs) {
     if (run.involves(site)) welcome.active.push_back(run.order.id);
   }
@@ -138,29 +140,6 @@ void hub_core::stop(run_record& run, const std::string& why) {
   run.order.stop =
       signed_json("stop 1", {{"plan", run.order.id}, {"resumes", run.order.resumes}}, *key_);
   run.enter(run_state::stopped, why);
-}
-
-void hub_core::erase(const hub_events::run_commanded& command) {
-  const auto& id = command.stored.order.id;
-  if (queue_.find(id) != nullptr) {
-    out_.emplace_back(hub_effects::answer{hub_outcome::wrong_state,
-                                          "cannot delete a run that waits or runs; stop it first"});
-    return;
-  }
-  owes_answer_ = true;
-  const auto& request = command.deletion;
-  require(request.is_null() || (as_text(request).size() <= 4096 &&
-                                verified_json("deletion 1", request).at("plan") == id),
-          "the request to delete is for another run, or longer than 4 KiB");
-  out_.emplace_back(hub_effects::erase_run{id, request});
-  out_.emplace_back(hub_effects::log{
-      hub_level::info,
-      "run " + short_id(id) + ": deleted by " + (command.by.empty() ? "the operator" : command.by),
-      id});
-  for (const auto& [site, peer] : command.stored.plan.peers) {
-    if (!request.is_null() && queue_.offers.contains(peer) && queue_.offers.at(peer).protocol >= 2)
-      tell(site, deletion_message{request});
-  }
 }
 
 void hub_core::on(hub_events::run_commanded& command) {

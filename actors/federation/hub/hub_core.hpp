@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "actors/federation/format/deletion.hpp"
 #include "actors/federation/format/spending.hpp"
 #include "actors/federation/hub/run_queue.hpp"
 
@@ -22,7 +23,7 @@ struct message_heard {
   std::uint64_t session = 0;
   site_message message;
   std::optional<run_record>
-      stored;  ///< With a `recovered_message`: what the store has of that run.
+      stored;  ///< With a result or a receipt: what the store has of that run.
 };
 struct message_malformed {
   std::uint64_t session = 0;
@@ -47,6 +48,11 @@ struct run_commanded {
   names removed{};
   json deletion{};  ///< A researcher's signed request, which the sites get too.
 };
+/// A request for a run that the hub has deleted already. Gets a `hub_effects::answer`.
+struct deletion_repeated {
+  deleted_run stored;
+  json request;
+};
 /// Answers `store_runs`, before any other event.
 struct runs_stored {
   std::string problem;  ///< Empty: they are on the disk.
@@ -55,7 +61,8 @@ struct runs_stored {
 struct results_missed {
   std::string site;
   names runs;
-  std::vector<json> deletions{};  ///< The requests for those that have been deleted.
+  std::vector<json> deletions{};  ///< The requests that it has yet to follow or to confirm.
+  names receipts{};  ///< The runs that it has deleted, and the store has no receipt for.
 };
 struct time_passed {};
 
@@ -65,7 +72,8 @@ using hub_event =
     std::variant<hub_events::site_joined, hub_events::site_left, hub_events::message_heard,
                  hub_events::message_malformed, hub_events::roster_changed,
                  hub_events::plans_submitted, hub_events::run_commanded, hub_events::runs_stored,
-                 hub_events::results_missed, hub_events::time_passed>;
+                 hub_events::results_missed, hub_events::time_passed,
+                 hub_events::deletion_repeated>;
 
 namespace hub_effects {
 
@@ -96,11 +104,12 @@ struct look_up_results {
   std::string site;
   names runs;
   names others{};  ///< The site has these without a result.
+  names deleted{};
 };
-/// With its files. The store remembers the id, so that no site brings the run back.
+/// With its files, if it is still there. The store adds to what it remembers of the deletion, so
+/// that no site brings the run back.
 struct erase_run {
-  std::string run;
-  json deletion;
+  deleted_run run;
 };
 struct close_links {
   std::string run;
@@ -167,6 +176,7 @@ class hub_core {
   void on(hub_events::roster_changed& changed);
   void on(const hub_events::plans_submitted& submitted);
   void on(hub_events::run_commanded& command);
+  void on(const hub_events::deletion_repeated& repeated);
   void on(const hub_events::runs_stored& stored);
   void on(const hub_events::results_missed& missed);
   void on(hub_events::time_passed /*tick*/) {}
@@ -179,6 +189,10 @@ class hub_core {
   void recover(const std::string& site, recovered_message result, std::optional<run_record> stored);
   void stop(run_record& run, const std::string& why);
   void erase(const hub_events::run_commanded& command);
+  /// Also passes a request on to the sites that have not confirmed it.
+  void erase(deleted_run run);
+  void take_receipt(const std::string& site, const receipt_message& message,
+                    const std::optional<run_record>& stored);
 
   void tell(const std::string& site, hub_message message);
   void drop(const std::string& site, const std::string& why);

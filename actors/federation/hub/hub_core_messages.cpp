@@ -16,6 +16,8 @@ void hub_core::on(hub_events::message_heard& heard) {
       [&]<class Message>(Message& message) {
         if constexpr (std::is_same_v<Message, recovered_message>) {
           recover(site, std::move(message), std::move(heard.stored));
+        } else if constexpr (std::is_same_v<Message, receipt_message>) {
+          take_receipt(site, message, heard.stored);
         } else {
           hear(site, std::move(message));
         }
@@ -66,6 +68,7 @@ void hub_core::hear(const std::string& site, site_offer offer) {
              .append(name)
              .append(" than before; its ledger may have been restored"));
   }
+  if (offer.record_head.is_null()) offer.record_head = known.record_head;
   queue_.connect(site, offer.parallel_runs);
   if (known == offer) return;
   known = std::move(offer);
@@ -102,11 +105,13 @@ void hub_core::hear(const std::string& site, run_status status) {
 void hub_core::hear(const std::string& site, const finished_message& finished) {
   auto ids = finished.runs;
   std::erase_if(ids, [this](const auto& id) { return queue_.find(id) != nullptr; });
-  out_.emplace_back(hub_effects::look_up_results{site, std::move(ids), finished.others});
+  out_.emplace_back(
+      hub_effects::look_up_results{site, std::move(ids), finished.others, finished.deleted});
 }
 
 void hub_core::on(const hub_events::results_missed& missed) {
-  if (!missed.runs.empty()) tell(missed.site, wanted_message{missed.runs});
+  if (!missed.runs.empty() || !missed.receipts.empty())
+    tell(missed.site, wanted_message{missed.runs, missed.receipts});
   for (const auto& request : missed.deletions) tell(missed.site, deletion_message{request});
 }
 

@@ -48,8 +48,7 @@ run_query run_query::read(const std::multimap<std::string, std::string>& paramet
                                                   "denied", "stopped"}),
               "'" + value +
                   "' is no state (accepted: waiting, running, finished, failed, denied, stopped)");
-      require(name != "kind" || is_among(value, {"training", "statistics", "evaluation", "check",
-                                                 "code", "client", "flower"}),
+      require(name != "kind" || value == "code" || run_kind_named(value),
               "'" + value +
                   "' is no kind of run (accepted: training, statistics, evaluation, check, code, "
                   "client, "
@@ -97,7 +96,7 @@ std::string indexed_facets(const run_record& run) {
   add("project", plan.project);
   add("researcher", plan.researcher);
   add("state", to_string(run.order.state));
-  add("kind", plan.kind);
+  add("kind", to_string(plan.kind));
   if (plan.has_code()) add("kind", "code");
   add("dataset", plan.dataset);
   if (plan.project.empty()) add("owner", plan.researcher);

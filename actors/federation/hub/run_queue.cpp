@@ -254,7 +254,7 @@ void run_queue::watch(run_record& run, wall_time now) const {
   const bool can_restart = finished.empty() || run.plan.runs_at_each_site();
   // A ServerApp would go on without the clients that it has lost.
   if ((run.disturbed || was_interrupted) && can_restart &&
-      (!failed.empty() || run.plan.kind == "flower"))
+      (!failed.empty() || run.plan.kind == run_kind::flower))
     return run.enter(run_state::waiting, "a connection was lost");
   const bool hopeless = can_restart && run.sites().size() - failed.size() < run.plan.minimum;
   if (!hopeless && !working.empty()) return;

@@ -40,6 +40,8 @@ run_store::run_store(const std::filesystem::path& folder)
       number INTEGER PRIMARY KEY, id TEXT UNIQUE, state TEXT, summary TEXT, record TEXT);
     CREATE INDEX IF NOT EXISTS runs_by_state ON runs (state);
     CREATE TABLE IF NOT EXISTS offers (peer TEXT PRIMARY KEY, offer TEXT);
+    CREATE TABLE IF NOT EXISTS receipts (
+      run TEXT, site TEXT, project TEXT, researcher TEXT, receipt TEXT, PRIMARY KEY (run, site));
     PRAGMA secure_delete = ON;)");
   if (database_.number("PRAGMA user_version") < 2) database_.transaction([this] { migrate(); });
 }
@@ -116,32 +118,72 @@ names run_store::ended_before(wall_time time) {
                                      time);
 }
 
-void run_store::erase(const names& ids, const json& deletion, const std::list<run_record>& queued) {
+void run_store::write(const deleted_run& run) {
+  database_.execute(
+      "INSERT INTO deleted VALUES (?1, ?2) ON CONFLICT (id) DO UPDATE SET request = ?2 WHERE "
+      "request = 'null'",
+      run.id, as_text(run.request));
+  for (const auto& [site, receipt] : run.receipts) {
+    database_.execute(
+        "INSERT INTO receipts VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (run, site) DO UPDATE SET "
+        "receipt = ?5 WHERE ?5 != 'null'",
+        run.id, site, run.project, run.researcher, as_text(receipt));
+  }
+}
+
+void run_store::erase(const std::vector<deleted_run>& runs, const std::list<run_record>& queued) {
   names hashes;
+  std::int64_t erased = 0;
   database_.transaction([&] {
     for (const auto& run : queued) refer_to_pieces(run);
-    for (const auto& id : ids) {
+    for (const auto& run : runs) {
+      const auto& id = run.id;
       std::ranges::move(database_.rows<std::string>("SELECT hash FROM pieces WHERE run = ?", id),
                         std::back_inserter(hashes));
       database_.execute("DELETE FROM pieces WHERE run = ?", id);
       database_.execute("DELETE FROM search WHERE rowid = (SELECT number FROM runs WHERE id = ?)",
                         id);
-      database_.execute("DELETE FROM runs WHERE id = ?", id);
-      database_.execute("REPLACE INTO deleted VALUES (?, ?)", id, as_text(deletion));
+      erased += database_.execute("DELETE FROM runs WHERE id = ?", id);
+      write(run);
     }
-    database_.execute(
-        "INSERT INTO search (search) VALUES ('optimize')");  // or its words would stay
+    if (erased > 0)  // or its words would stay
+      database_.execute("INSERT INTO search (search) VALUES ('optimize')");
   });
-  database_.truncate_log();
+  log_has_deleted_text_ = log_has_deleted_text_ || erased > 0;
+  purge_log();
   counts_.clear();
   for (const auto& hash : hashes) remove_if_unused(hash);
 }
 
-std::optional<json> run_store::deletion_of(const std::string& prefix) {
-  const auto found = database_.row<std::string>(
-      "SELECT request FROM deleted WHERE id >= ? AND id < ?", prefix, prefix + 'g');
-  if (!found) return std::nullopt;
-  return std::make_optional<json>(json::parse(*found));
+void run_store::purge_log() {
+  if (log_has_deleted_text_) log_has_deleted_text_ = !database_.truncate_log_at_once();
+}
+
+std::optional<deleted_run> run_store::deletion_of(const std::string& prefix) {
+  const auto id = database_.row<std::string>("SELECT id FROM deleted WHERE id >= ? AND id < ?",
+                                             prefix, prefix + 'g');
+  if (!id) return std::nullopt;
+  deleted_run run{
+      *id, json::parse(
+               database_.rows<std::string>("SELECT request FROM deleted WHERE id = ?", *id).at(0))};
+  for (const auto& text :
+       database_.rows<std::string>("SELECT json_array(site, project, researcher, json(receipt)) "
+                                   "FROM receipts WHERE run = ?",
+                                   *id)) {
+    const auto row = json::parse(text);
+    run.receipts[row.at(0)] = row.at(3);
+    if (!run.researcher.empty()) continue;
+    run.project = row.at(1);
+    run.researcher = row.at(2);
+  }
+  return run;
+}
+
+names run_store::unconfirmed_by(const std::string& site) {
+  return database_.rows<std::string>(
+      "SELECT run FROM receipts JOIN deleted ON id = run WHERE site = ? AND receipt = 'null' AND "
+      "request != 'null' LIMIT 1000",
+      site);
 }
 
 void run_store::save(const std::vector<const run_record*>& runs) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/federation/format/deletion.hpp"
 #include "actors/federation/hub/run_query.hpp"
 #include "actors/system/sqlite_driver.hpp"
 
@@ -22,9 +23,15 @@ class run_store {
   /// Up to 100 runs that have ended before this time.
   names ended_before(wall_time time);
   /// Also removes the pieces of files that neither another run nor one of `queued` has.
-  void erase(const names& ids, const json& deletion, const std::list<run_record>& queued);
-  /// The researcher's request, or null if there was none. Nothing: the run has not been deleted.
-  std::optional<json> deletion_of(const std::string& prefix);
+  /// Of a run that is deleted already, it keeps the first request and adds the receipts.
+  void erase(const std::vector<deleted_run>& runs, const std::list<run_record>& queued);
+  /// Nothing: the run has not been deleted.
+  std::optional<deleted_run> deletion_of(const std::string& prefix);
+  /// The runs that a researcher has had deleted, and this site has not confirmed.
+  names unconfirmed_by(const std::string& site);
+  /// Empties the write-ahead log if it may hold deleted text. A reader, such as a backup, prevents
+  /// that; call it again later.
+  void purge_log();
   /// Removes the pieces that no run has used within a month of their upload.
   void remove_unused_pieces(const std::list<run_record>& queued);
 
@@ -37,11 +44,13 @@ class run_store {
  private:
   void migrate();
   void write(const run_record& run);
+  void write(const deleted_run& run);
   void refer_to_pieces(const run_record& run);
   void remove_if_unused(const std::string& hash);
 
   std::filesystem::path content_;
   sqlite_database database_;
+  bool log_has_deleted_text_ = true;
   std::map<std::string, double> counts_;  ///< Empty after a change.
 };
 

@@ -24,6 +24,7 @@ federation_outcome simulate_federation(std::uint64_t seed, removed_guard removed
 simulated_federation::simulated_federation(std::uint64_t seed, removed_guard removed)
     : random_(messages::substream(seed, "federation")),
       rights_random_(messages::substream(seed, "rights")),
+      record_random_(messages::substream(seed, "records")),
       removed_(removed),
       sites_(3 + random_.below(3)) {
   auto next_key = [count = std::uint64_t{0}]() mutable {
@@ -92,10 +93,18 @@ void simulated_federation::tick() {
 
 void simulated_federation::act_as_steward(simulated_site& site) {
   if (site.disk_is_full || !site.core) return;
+  const auto& decisions = site.disk.history.decisions();
+  if (decisions.has_gap) return append(site, {{"type", "reconciliation"}}, false);
   for (const auto& [id, run] : runs_) {
-    if (!site.is_manual || site.disk.files.contains("approved/run-" + id)) continue;
+    if (!site.is_manual || decisions.approved.contains("run-" + id) ||
+        decisions.denied.contains(id) || site.disk.history.of(id).deleted ||
+        site.disk.history.of(id).id.empty())
+      continue;
     // After a restore, the steward decides again as before.
-    site.disk.files[(run.denied_by.contains(site.name) ? "denied/" : "approved/run-") + id];
+    append(site,
+           record_entry(run.denied_by.contains(site.name) ? "denial" : "approval", id, "",
+                        {{"needs", {"run-" + id}}}),
+           false);
   }
   if (random_.below(10) != 0 || !site.disk.files.contains("spending.json")) return;
   const spending_book signed_before(
@@ -163,7 +172,7 @@ void simulated_federation::change_decision() {
   if (kind < 4 && !site.disk_is_full) {
     note(site.name + " denies " + short_id(id));
     run.denied_by.insert(site.name);
-    site.disk.files["denied/" + id] = "no";
+    append(site, record_entry("denial", id, "", {{"reason", "no"}}), false);
     if (rights_random_.below(2) == 0) {  // independent faults hardly ever make a site forget it
       after(1500, [this, &site, denied = id] {
         if (!has_faults_) return;
@@ -224,6 +233,7 @@ void simulated_federation::inject_fault() {
   if (kind == 2) cut(site);
   if (kind == 3) {
     either.disk_is_full = true;
+    hub_disk_faults_ += &either == &hub_process_ ? 1 : 0;
     after(soon, [&either] { either.disk_is_full = false; });
   } else if (kind == 4) {
     hub_backup_ = hub_disk_;
@@ -249,6 +259,7 @@ void simulated_federation::check_end() {
     check(!is_member(site.name) || members.covers(site.core->members()), decision_kept,
           "the hub lacks a removal that " + site.name + " knows");
   }
+  check_deletions();
   for (const auto& [id, run] : runs_) {
     const auto stored = stored_run(id);
     const auto name = "run " + short_id(id);
@@ -289,6 +300,12 @@ federation_outcome simulated_federation::run() try {
     after(sometime(), [this] { inject_fault(); });
   for (auto left = random_.below(6); left > 0; --left)
     after(sometime(), [this] { change_decision(); });
+  for (const auto action :
+       {&simulated_federation::decide_and_restore, &simulated_federation::delete_as_researcher}) {
+    if (record_random_.below(2) == 0)
+      after(static_cast<wall_time>(record_random_.below(faulty_time)),
+            [this, action] { (this->*action)(); });
+  }
   run_until(now_ + faulty_time);
   has_faults_ = false;
   const auto settle = [&] {
@@ -310,7 +327,7 @@ federation_outcome simulated_federation::run() try {
   for (const bool posts_again : {false, true}) {
     on_acknowledged_ = [] {};
     for (const auto& [id, run] : runs_) {
-      if (posts_again && !run.stays_stopped && !stored_run(id))
+      if (posts_again && !run.stays_stopped && !stored_run(id) && !hub_disk_.deleted.contains(id))
         step_hub(hub_events::plans_submitted{{run.document}});
     }
     settle();

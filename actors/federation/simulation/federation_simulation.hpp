@@ -36,7 +36,9 @@ enum class removed_guard : unsigned char {
   causes,
   retries,
   grants,
-  record
+  record,
+  record_heads,
+  receipts
 };
 
 struct federation_outcome {

@@ -33,6 +33,10 @@ class simulated_federation {
     std::vector<json> spending;
     roster members;
     std::set<std::pair<std::string, std::string>> denials;  ///< Heard, by site and run.
+    std::map<std::string, deleted_run> deleted;
+    /// By site: the numbers of the decisions after which it stayed connected for a while.
+    std::map<std::string, std::set<std::uint64_t>> told;
+    std::map<std::string, double> told_spent;  ///< Likewise, by site: of the project `heart`.
   };
   struct run_folder {
     std::uint64_t checkpoint = 0;
@@ -46,7 +50,10 @@ class simulated_federation {
     std::set<std::string> stops;     ///< Stored, by run.
     site_history history;            ///< Of its record.
     std::set<std::string> accessed;  ///< By run, as its record says.
-    std::set<std::string> deleted;
+    std::vector<json> entries;
+    std::set<std::uint64_t> decided;  ///< The numbers of its decisions, and of lost ones that its
+                                      ///< steward has looked at.
+    int policy = 0;                   ///< Counts the changes of site.yaml.
   };
   struct host {
     site_effects::start_host order;
@@ -67,6 +74,9 @@ class simulated_federation {
     std::set<std::array<std::string, 3>> withdrawn;
     std::optional<site_core> core;
     std::optional<folder_state> folder;
+    std::vector<json> unrecorded;      ///< While its disk is full.
+    site_events::record_grown unread;  ///< By its core.
+    std::set<std::uint64_t> ever_decided;
     std::map<std::string, host> hosts;
     std::uint64_t session = 0;
     wall_time sent_until = 0;
@@ -124,6 +134,18 @@ class simulated_federation {
   void change_decision();
   void check_end();
 
+  /// `is_own`: the core has made the entry.
+  void append(simulated_site& site, json entry, bool is_own);
+  void write_record(simulated_site& site);
+  void follow_decision(simulated_site& site);
+  void decide_and_restore();
+  void check_record(const simulated_site& site, const std::string& what);
+  void delete_as_researcher();
+  void erase(const deleted_run& run);
+  hub_events::results_missed with_deletions(hub_events::results_missed missed,
+                                            const hub_effects::look_up_results& listed);
+  void check_deletions();
+
   void add_projects();
   void change_rights();
   [[nodiscard]] site_grants grants_of(const simulated_site& site) const;
@@ -131,6 +153,9 @@ class simulated_federation {
 
   messages::random_source random_;
   messages::random_source rights_random_;
+  messages::random_source record_random_;
+  std::uint64_t decisions_ = 0;
+  std::uint64_t hub_disk_faults_ = 0;
   std::set<std::string> hindered_;  ///< The projects and runs that have lost a right at some time.
   removed_guard removed_;
   federation_outcome outcome_;

@@ -12,19 +12,21 @@ void simulated_federation::start_host(simulated_site& site, const site_effects::
   const auto& run = runs_.at(id);
   const auto what = site.name + " starts " + short_id(id);
   const auto& files = site.disk.files;
+  const auto& decisions = site.disk.history.decisions();
   const auto record = files.find("runs/" + id + "/run.json");
   check(record != files.end() && json::parse(record->second).at("attempt") == order.order.attempt &&
-            (!site.is_manual || files.contains("approved/run-" + id)),
+            (!site.is_manual || decisions.approved.contains("run-" + id)),
         approved_start, what + " without a stored approval");
   check(!(run.stays_stopped && site.disk.stops.contains(id)), decision_kept,
         what + ", whose stop it has stored");
-  check(!files.contains("denied/" + id) && !held_denials_.contains({site.name, id}), decision_kept,
+  check(!decisions.denied.contains(id) && !held_denials_.contains({site.name, id}), decision_kept,
         what + ", which its steward has denied");
   check(site.core->members().has(run.plan.researcher, run.plan.signer, "researcher"), decision_kept,
         what + " for a removed researcher");
   check(site.disk.runs[id].result.is_null(), nothing_lost, what + ", which has finished there");
   check(!site.hosts.contains(id), nothing_lost, what + " twice");
   check_access(site, run.plan);
+  check_record(site, what);
   site.hosts[id] = {order, {}, now_};
 }
 

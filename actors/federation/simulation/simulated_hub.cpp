@@ -104,17 +104,20 @@ void simulated_federation::carry_out(const hub_effect& effect, std::vector<hub_e
     auto missing = wanted->runs;
     std::erase_if(missing, [&](const auto& id) {
       const auto run = stored_run(id);
+      if (hub_disk_.deleted.contains(id)) return true;
       return run && ((run->order.state == run_state::finished && !run->recovered) ||
                      (run->statuses.contains(wanted->site) &&
                       run->statuses.at(wanted->site).state == site_state::finished));
     });
-    replies.emplace_back(hub_events::results_missed{wanted->site, missing});
+    replies.emplace_back(with_deletions({wanted->site, missing}, *wanted));
   } else if (const auto* answered = std::get_if<hub_effects::answer>(&effect)) {
     if (answered->what == hub_effects::answer::outcome::done) on_acknowledged_();
   } else if (const auto* line = std::get_if<hub_effects::log>(&effect)) {
     outcome_.trace += std::to_string(now_) + " hub: " + line->text + '\n';
   } else if (hub_process_.disk_is_full) {
     return;
+  } else if (const auto* erased = std::get_if<hub_effects::erase_run>(&effect)) {
+    erase(erased->run);
   } else if (const auto* offer = std::get_if<hub_effects::store_offer>(&effect)) {
     hub_disk_.offers[offer->peer] = offer->offer;
   } else if (const auto* spending = std::get_if<hub_effects::store_spending>(&effect)) {
@@ -133,6 +136,14 @@ void simulated_federation::deliver(simulated_site& from, const json& text) {
   auto* status = result != nullptr ? &result->status : std::get_if<run_status>(&heard.message);
   if (removed_ == removed_guard::rosters && std::holds_alternative<roster_message>(heard.message))
     return;
+  if (auto* offer = std::get_if<site_offer>(&heard.message);
+      offer != nullptr && removed_ == removed_guard::record_heads)
+    offer->record_head = nullptr;
+  if (const auto* receipt = std::get_if<receipt_message>(&heard.message)) {
+    if (removed_ == removed_guard::receipts) return;
+    heard.stored = stored_run(deletion_request::read(receipt->request).run);
+  }
+  if (result != nullptr && hub_disk_.deleted.contains(status->id)) return;
   std::string denied;
   if (status != nullptr) {
     if (result != nullptr) heard.stored = stored_run(status->id);

@@ -29,9 +29,9 @@ void simulated_federation::change_rights() {
     after(static_cast<wall_time>(rights_random_.below(20'000)),
           [&site, right] { site.withdrawn.erase(right); });
   } else if (kind == "deletion" && !site.disk.runs.empty() && !site.disk_is_full) {
-    const auto& id = site.disk.runs.begin()->first;
-    site.disk.deleted.insert(id);
+    const auto id = site.disk.runs.begin()->first;
     hindered_.insert(id);
+    append(site, record_entry("deletion", id, "", json::object()), false);
   } else if (kind != "deletion" && !name.empty() && !hub_process_.disk_is_full) {
     hub_disk_.members.projects.at(name).set_member(any_of({"lab", "student"}), false, now_);
     hub_disk_.members.sign(*authority_);
@@ -70,7 +70,7 @@ void simulated_federation::check_access(const simulated_site& site, const run_pl
   check(is_granted, federation_invariant::granted_access, what + " without a grant");
   check(site.disk.accessed.contains(plan.id), federation_invariant::approved_start,
         what + " without an entry in the record");
-  check(!site.disk.deleted.contains(plan.id), federation_invariant::decision_kept,
+  check(!site.disk.history.of(plan.id).deleted, federation_invariant::decision_kept,
         what + ", which has deleted it");
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "messages/text/base64.hpp"
 #include "messages/text/hexadecimal.hpp"
 
 namespace starling::actors::federation {
@@ -27,6 +28,17 @@ void simulated_federation::start_site(simulated_site& site) {
       stored.finished.insert(id);
   }
   stored.history = site.disk.history;
+  site.unrecorded.clear();
+  site.unread = {};
+  for (const auto& entry : site.disk.entries) {
+    site.unread.leaves.push_back(messages::leaf_hash(messages::text_bytes(as_text(entry))));
+    if (is_decision(entry)) site.unread.decided = site.unread.leaves.size();
+  }
+  for (const auto& run : stored.history.runs()) {
+    if (!run.deleted) continue;
+    site.disk.runs.erase(run.id);
+    stored.finished.erase(run.id);
+  }
   site.core.emplace(std::move(stored));
   site.folder.reset();
   step_site(site, site_events::time_passed{});
@@ -49,16 +61,15 @@ void simulated_federation::step_site(simulated_site& site, site_event event) {
   folder_state folder;
   folder.parallel_runs = 2;
   folder.grants = grants_of(site);
-  folder.deleted = site.disk.deleted;
+  folder.policy = std::to_string(site.disk.policy);
   folder.budgets = {{"patients", std::sqrt(budget_steps)}};
   auto& ledger = folder.ledgers["patients"];
   if (site.disk.steps > 0) ledger = {std::sqrt(site.disk.steps), {{1, 1, site.disk.steps}}};
   if (!site.has_file) folder.missing_files = {"patients"};
-  for (const auto& [path, text] : site.disk.files) {
-    if (path.starts_with("approved/")) folder.approved.insert(path.substr(9));
-    if (path.starts_with("denied/")) folder.denied[path.substr(7)] = text;
-  }
   std::vector<site_event> events;
+  write_record(site);
+  if (!site.unread.leaves.empty())
+    events.emplace_back(std::exchange(site.unread, {{}, site.unread.decided, {}}));
   if (std::exchange(site.folder, folder) != folder)
     events.emplace_back(site_events::folder_read{folder});
   for (events.push_back(std::move(event)); site.core && !events.empty();) {
@@ -92,9 +103,9 @@ site_event simulated_federation::review(const simulated_site& site,
   const bool is_private = runs_.at(id).is_private;
   if (site.is_manual && removed_ != removed_guard::approval) done.review.needs = {"run-" + id};
   done.review.epsilon = is_private ? std::sqrt(rounds) : 0;
-  done.review.terms = {"training", is_private, smallest_cell, 2, {"age"}, {}};
+  done.review.terms = {run_kind::training, is_private, smallest_cell, 2, {"age"}, {}};
   if (removed_ == removed_guard::gate)
-    done.review.terms = {"training", false, 0, 2, {secret_cell}, {}};
+    done.review.terms = {run_kind::training, false, 0, 2, {secret_cell}, {}};
   if (const auto started = site.disk.files.find("runs/" + id + "/run.json");
       started != site.disk.files.end())
     done.earlier = json::parse(started->second);
@@ -104,7 +115,8 @@ site_event simulated_federation::review(const simulated_site& site,
 }
 
 void simulated_federation::send(simulated_site& site, const site_effects::send& message) {
-  auto text = on_the_wire(message.message);
+  auto text =
+      on_the_wire(site.unrecorded.empty() ? message.message : without_figures(message.message));
   if (const auto* status = std::get_if<run_status>(&message.message)) {
     // The loss of a simulated round is its number of rows.
     const bool is_hidden = std::ranges::all_of(
@@ -126,10 +138,11 @@ void simulated_federation::carry_out(simulated_site& site, const site_effect& ef
   if (const auto* message = std::get_if<site_effects::send>(&effect)) {
     send(site, *message);
   } else if (const auto* recorded = std::get_if<site_effects::record>(&effect)) {
-    if (site.disk_is_full || removed_ == removed_guard::record) return;
-    site.disk.history.add(recorded->entry, now_);
-    if (recorded->entry.at("type") == "access")
-      site.disk.accessed.insert(recorded->entry.value("run", ""));
+    if (removed_ != removed_guard::record) site.unrecorded.push_back(recorded->entry);
+    write_record(site);
+  } else if (const auto* erased = std::get_if<site_effects::erase_run>(&effect)) {
+    site.disk.runs.erase(erased->run);
+    if (site.unrecorded.empty()) replies.emplace_back(site_events::run_erased{erased->run});
   } else if (const auto* file = std::get_if<site_effects::store_file>(&effect)) {
     replies.emplace_back(
         site_events::file_stored{file->path, site.disk_is_full ? "the disk is full" : ""});
@@ -159,6 +172,8 @@ void simulated_federation::carry_out(simulated_site& site, const site_effect& ef
     });
   } else if (const auto* upload = std::get_if<site_effects::upload_result>(&effect)) {
     answer(site, 300, [this, &site, task = upload->task]() -> site_event {
+      if (!site.disk.runs.contains(task.run))
+        return site_events::task_failed{task, "it has been deleted"};
       if (site.session == 0 || hub_process_.disk_is_full)
         return site_events::task_failed{task, "the hub is away", true};
       return site_events::result_uploaded{task, runs_.at(task.run).document,

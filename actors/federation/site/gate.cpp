@@ -8,17 +8,19 @@
 #include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/programs/statistics/stored_factors.hpp"
 
 namespace starling::actors::federation {
 
 namespace {
 
 bool trains(const release_terms& terms) {
-  return terms.kind == "training" || terms.kind == "client";
+  return traits_of(terms.kind).origin == result_origin::swarm;
 }
 
 bool is_measured(const release_terms& terms) {
-  return !terms.is_private && !terms.is_masked && (trains(terms) || terms.kind == "evaluation");
+  return !terms.is_private && !terms.is_masked &&
+         (trains(terms) || terms.kind == run_kind::evaluation);
 }
 
 struct release_rule {
@@ -30,24 +32,28 @@ struct release_rule {
 using terms_ref = const release_terms&;
 constexpr std::array<release_rule, 17> release_rules{{
     {release::model, trains, "this site's final model, if at least SITES sites have contributed"},
-    {release::description, [](terms_ref t) { return t.kind == "training" && !t.is_private; },
+    {release::description,
+     [](terms_ref t) { return t.kind == run_kind::training && !t.is_private; },
      "its columns' names, types and scaling, their categories of at least CELL rows, and the "
      "number of rows of all sites"},
-    {release::tables, [](terms_ref t) { return t.kind == "statistics"; },
-     "from the first site, the results"},
-    {release::files, [](terms_ref t) { return t.kind == "flower"; },
+    {release::tables, [](terms_ref t) { return t.kind == run_kind::statistics; },
+     "from the first site, the results to which at least SITES sites have contributed"},
+    {release::files, [](terms_ref t) { return t.kind == run_kind::flower; },
      "from the first site, the files that the ServerApp writes"},
     {release::figures, is_measured,
      "the number of rows that it evaluates, and the loss and accuracy on them, if they are at "
      "least CELL"},
     {release::curve, [](terms_ref t) { return is_measured(t) && trains(t); },
      "that loss and accuracy after each round"},
-    {release::metrics, [](terms_ref t) { return is_measured(t) && t.kind == "client"; },
+    {release::metrics, [](terms_ref t) { return is_measured(t) && t.kind == run_kind::client; },
      "the code's own metrics on those rows, and its arrays that have no value between 0 and CELL"},
     {release::scores,
-     [](terms_ref t) { return !t.is_private && (t.kind == "training" || t.kind == "evaluation"); },
+     [](terms_ref t) {
+       return !t.is_private && (t.kind == run_kind::training || t.kind == run_kind::evaluation);
+     },
      "the AUC, and counts of at least CELL rows by class, answer and predicted risk"},
-    {release::noisy_scores, [](terms_ref t) { return t.is_private && t.kind == "evaluation"; },
+    {release::noisy_scores,
+     [](terms_ref t) { return t.is_private && t.kind == run_kind::evaluation; },
      "counts of rows by class, answer and predicted risk, or the sum of errors, with noise"},
     {release::masks, [](terms_ref t) { return t.is_masked; },
      "those counts are masked, so that only their sum over all sites can be read"},
@@ -118,6 +124,23 @@ std::size_t contributors_in(const json& record) {
   return static_cast<std::size_t>(std::count_if(sites.begin(), sites.end(), [](const json& site) {
     return site.at("rounds") > 0 || site.at("state") == "older release";
   }));
+}
+
+/// Returns whether it has withheld them. Results that name no sites have failed already.
+bool withhold_if_of_few_sites(programs::program_results& results, std::size_t minimum_sites) {
+  const auto fact = std::ranges::find_if(results.facts,
+                                         [](const auto& one) { return one.first == "site_names"; });
+  const auto* sites =
+      fact == results.facts.end() ? nullptr : std::get_if<std::string>(&fact->second);
+  if (sites == nullptr ||
+      static_cast<std::size_t>(std::ranges::count(*sites, ',')) + 1 >= minimum_sites)
+    return false;
+  results.failure =
+      "fewer sites have contributed than a site's policy.minimum_sites: only " + *sites;
+  results.facts.clear();
+  results.tables.clear();
+  results.warnings.clear();
+  return true;
 }
 
 /// Those of training are left out: nobody knows of how many rows they are.
@@ -210,7 +233,7 @@ messages::result<site_result, run_cause> release_result(const run_observer& seen
     warnings.emplace_back();  // an older wheel writes no events
   auto figures = report.figures;
   if (auto rounds = figures.extract("rounds")) result.figures.insert(std::move(rounds));
-  if (seen.ending && terms.kind == "client")
+  if (seen.ending && terms.kind == run_kind::client)
     figures["examples"] = static_cast<double>(seen.ending->examples);
   const auto metrics = seen.ending && may_leave(release::metrics, terms) ? seen.ending->metrics
                                                                          : decltype(figures)();
@@ -233,15 +256,43 @@ messages::result<site_result, run_cause> release_result(const run_observer& seen
   release_warnings(warnings, terms, result);
   if (report.was_restored) {
     result.notes.emplace_back(
-        "its folder was restored, and its data steward has added the lost steps to its privacy "
-        "ledger");
+        "its folder was restored, and its data steward has reconciled it with what it had signed");
     result.warnings.push_back({"site_restored", ""});
   }
   return result;
 }
 
+programs::program_results release_tables(programs::program_results results,
+                                         const release_terms& terms) {
+  // The first site knows only its own factors. Each site signs them with its result.
+  const auto is_factors = [](const auto& one) { return one.name == programs::unit_factors_table; };
+  std::erase_if(results.tables, is_factors);
+  if (results.analyses.empty()) withhold_if_of_few_sites(results, terms.minimum_sites);
+  names withheld;
+  for (auto& one : results.analyses) {
+    std::erase_if(one.tables, is_factors);
+    // A validation has the coefficients of its model.
+    const bool lacks_model =
+        std::ranges::count(withheld, programs::option_text(one.options, "model")) > 0;
+    if (lacks_model) {
+      one = {
+          .program = one.program, .failure = "its model has no result", .analysis = one.analysis};
+    } else if (!withhold_if_of_few_sites(one, terms.minimum_sites)) {
+      continue;
+    }
+    withheld.push_back(one.analysis);
+    std::erase_if(results.warnings,
+                  [&](const auto& warning) { return warning.starts_with(one.analysis + ": "); });
+    results.warnings.push_back(one.analysis + " has no result: " + one.failure);
+  }
+  return results;
+}
+
 site_message without_figures(site_message message) {
-  if (auto* offer = std::get_if<site_offer>(&message)) offer->catalogue.clear();
+  if (auto* offer = std::get_if<site_offer>(&message)) {
+    offer->catalogue.clear();
+    offer->record_head = nullptr;
+  }
   if (auto* status = std::get_if<run_status>(&message)) {
     status->curve.clear();
     status->notes.clear();

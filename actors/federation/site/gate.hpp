@@ -3,6 +3,7 @@
 #include "actors/federation/format/run_results.hpp"
 #include "actors/federation/site/run_observer.hpp"
 #include "messages/types/result.hpp"
+#include "optimizers/programs/statistics/results.hpp"
 
 namespace starling::actors::federation {
 
@@ -11,7 +12,7 @@ namespace starling::actors::federation {
 
 /// What the plan and the site's policy decide about a run.
 struct release_terms {
-  std::string kind;  ///< Of the plan.
+  run_kind kind = run_kind::check;
   bool is_private = false;
   std::size_t smallest_cell = 0;
   std::size_t minimum_sites = 1;
@@ -54,6 +55,9 @@ void release_failure(const attribution& why, int status, const release_terms& te
 messages::result<site_result, run_cause> release_result(const run_observer& seen,
                                                         const host_report& report,
                                                         const release_terms& terms);
+/// A statistic's results, without each analysis to which too few sites have contributed.
+programs::program_results release_tables(programs::program_results results,
+                                         const release_terms& terms);
 /// What may still leave while the record cannot be written. A signed result is in it already.
 site_message without_figures(site_message message);
 /// A native model's file, with only the metadata that may leave. So equal models have equal files.

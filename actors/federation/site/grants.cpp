@@ -6,19 +6,13 @@ namespace starling::actors::federation {
 
 namespace {
 
-/// Any of these in `allow` covers the plan.
-names uses_of(const run_plan& plan) {
-  if (plan.has_code()) return {"code"};
-  if (plan.kind == "check") return {"statistics", "training"};
-  if (plan.kind == "evaluation") return {"evaluation", "training"};
-  return {plan.kind};
+std::string lack_of_right(run_kind kind) {
+  const std::string right(traits_of(kind).right);
+  return kind == run_kind::check ? "neither statistics nor training is in " : right + " is not in ";
 }
 
 void require_within(const run_plan& plan, const personal_limits& limits, const std::string& key) {
-  require(!limits.allow || allows(*limits.allow, plan),
-          (plan.kind == "check" ? "neither statistics nor training is in "
-                                : uses_of(plan)[0] + " is not in ") +
-              key + ".allow");
+  require(!limits.allow || allows(*limits.allow, plan), lack_of_right(plan.kind) + key + ".allow");
   require(!limits.datasets || std::ranges::count(*limits.datasets, plan.dataset) > 0,
           "it has no data set " + plan.dataset +
               (key == "policy" ? " for runs without a project" : " in " + key + ".datasets"));
@@ -27,7 +21,10 @@ void require_within(const run_plan& plan, const personal_limits& limits, const s
 }  // namespace
 
 bool allows(const names& allow, const run_plan& plan) {
-  return std::ranges::find_first_of(allow, uses_of(plan)) != allow.end();
+  const auto& traits = traits_of(plan.kind);
+  return std::ranges::any_of(allow, [&](const std::string& word) {
+    return word == traits.right || (!word.empty() && word == traits.other_right);
+  });
 }
 
 project_grant require_granted(const run_plan& plan, const site_grants& grants,

@@ -100,6 +100,7 @@ class site_actor : public site_handle::base {
       delayed_send(site_handle(this), std::chrono::milliseconds(250),
                    site_mail{site_event{site_events::time_passed{}}});
     std::deque<site_event> events;
+    if (auto grown = environment.changed_record()) events.emplace_back(*std::move(grown));
     if (auto state = environment.changed_folder(
             core_.members(), std::holds_alternative<site_events::host_ended>(event)))
       events.emplace_back(site_events::folder_read{*std::move(state)});

@@ -10,13 +10,15 @@ class site_environment {
  public:
   virtual ~site_environment() = default;
 
-  // The site's actor calls these four, which must not wait for others.
+  // The site's actor calls these five, which must not wait for others.
+  /// None: it has not grown.
+  virtual std::optional<site_events::record_grown> changed_record() = 0;
   /// None: nothing has changed. `at_once`: also the ledgers, however recently they were read.
   virtual std::optional<folder_state> changed_folder(const roster& members, bool at_once) = 0;
   /// Gets every effect. Returns the answer, if there is one already.
   virtual std::optional<site_event> carry_out(const site_effect& effect, const roster& members) = 0;
   virtual void show(json view) = 0;
-  /// What `changed_folder` has read last is in force.
+  /// What the first two have read last is in force.
   virtual void confirm_folder() = 0;
 
   /// Does a review, a host's run or an upload, on a worker's thread. Returns the answer.

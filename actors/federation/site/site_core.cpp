@@ -55,7 +55,8 @@ void site_core::on(site_events::disconnected /*left*/) {
   hub_protocol_ = 0;
   for (auto& entry : runs_) {
     entry.second.was_ready = false;
-    if (entry.second.plan.kind == "flower") halt(entry.second);  // its ServerApp would go on alone
+    if (entry.second.plan.kind == run_kind::flower)
+      halt(entry.second);  // its ServerApp would go on alone
   }
 }
 
@@ -111,21 +112,27 @@ void site_core::hear(const welcome_message& welcome) {
   for (auto& [id, run] : runs_) {
     if (std::ranges::count(welcome.active, id) == 0) forget(run);
   }
+  if (const auto why = rejection_by([&] { record_gap(welcome.record_head); }); !why.empty())
+    on(site_events::message_malformed{why});
   // The hub counts a site once it has its offer, and by then it has what the site knows.
   if (hub_protocol_ >= 2) {
     for (auto& message : spending_.messages()) send(std::move(message));
-    names finished(self_.finished.begin(), self_.finished.end());
-    finished.resize(std::min(finished.size(), offered_results_max));
-    names others;
-    for (const auto& run : self_.history.runs()) {
-      if (!run.deleted && !self_.finished.contains(run.id) &&
-          finished.size() + others.size() < offered_results_max)
-        others.push_back(run.id);
-    }
-    send(finished_message{std::move(finished), std::move(others)});
+    list_runs();
   }
   send(offer_);
-  out_.emplace_back(site_effects::take_invitation{welcome.worker});
+  invitation_ = welcome.worker;
+  out_.emplace_back(site_effects::take_invitation{has_gap() ? "" : invitation_});
+}
+
+void site_core::list_runs() {
+  finished_message all{{self_.finished.begin(), self_.finished.end()}};
+  all.runs.resize(std::min(all.runs.size(), offered_results_max));
+  for (const auto& run : self_.history.runs()) {
+    if (all.runs.size() + all.others.size() + all.deleted.size() == offered_results_max) break;
+    if (!run.deleted && !self_.finished.contains(run.id)) all.others.push_back(run.id);
+    if (!run.deletion.is_null()) all.deleted.push_back(run.id);
+  }
+  send(std::move(all));
 }
 
 void site_core::hear(const link_message& link) {
@@ -136,8 +143,10 @@ void site_core::hear(const link_message& link) {
 
 void site_core::hear(const wanted_message& wanted) {
   for (const auto& id : wanted.runs) {
-    if (self_.finished.contains(id)) out_.emplace_back(site_effects::upload_result{{id, 0}});
+    if (self_.finished.contains(id) && !has_gap())
+      out_.emplace_back(site_effects::upload_result{{id, 0}});
   }
+  for (const auto& id : wanted.receipts) confirm_deletion(id, self_.history.of(id).deletion);
 }
 
 bool site_core::is_behind(const std::string& dataset) const {
@@ -148,6 +157,9 @@ bool site_core::is_behind(const std::string& dataset) const {
 
 void site_core::update_offer() {
   site_offer offer{{}, folder_.parallel_runs, protocol_version, self_.version, folder_.catalogue};
+  // Until the steward has looked, the hub must keep the head that shows the gap.
+  if (!has_gap() && decided_ > 0)
+    offer.record_head = record_claim{tree_.head(decided_), self_.history.spent()}.sign(*self_.key);
   for (const auto& [name, grant] : folder_.grants) {
     if (!name.empty())
       offer.projects[name] = {grant.datasets, grant.allow, grant.epsilon,
@@ -182,22 +194,9 @@ void site_core::on(site_events::folder_read& read) {
   record_projects();
   if (folder_.catalogue != before.catalogue)
     record(record_entry("catalogue", "", "", {{"content", folder_.catalogue}}));
-  for (const auto& id : folder_.deleted) {
-    if (!self_.history.of(id).deleted) delete_run(id, "its data steward", "");
-  }
-  for (auto& [id, decided] : self_.decisions) {
-    if (decided.denied <= decided.lifted || folder_.denied.contains(id) ||
-        unstored_.contains("denied/" + id))
-      continue;
-    decided.lifted = decided.denied;
-    store_decisions(id);
-  }
   update_offer();
-  const auto is_member = [](const std::string& need) { return need.starts_with("member-"); };
   reconcile_all(folder_.policy != before.policy || folder_.grants != before.grants ||
-                folder_.missing_files != before.missing_files ||
-                std::ranges::count_if(folder_.approved, is_member) !=
-                    std::ranges::count_if(before.approved, is_member));
+                folder_.missing_files != before.missing_files);
 }
 
 void site_core::on(site_events::time_passed /*tick*/) {
@@ -260,12 +259,14 @@ json site_core::view() const {
     if (!runs_.contains(one->id) || !runs_.at(one->id).is_ordered) rows.push_back(*one);
   }
   std::string problem = folder_.problem;
+  if (problem.empty() && has_gap()) problem = gap_problem;
   for (const auto& entry : folder_.ledgers) {
     if (problem.empty() && is_behind(entry.first))
       problem = "the privacy ledger of " + entry.first +
                 " is behind what this site has signed; run `starling site reconcile`";
   }
   json all = offer_;
+  all.erase("record_head");
   all.update({{"name", self_.name},
               {"connected", hub_protocol_ > 0},
               {"problem", problem},

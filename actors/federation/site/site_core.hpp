@@ -26,12 +26,13 @@ struct site_folder {
 /// run under way. It is an estimate; the ledger keeps the limit.
 void review_budget(double epsilon, const std::vector<double>& others, double budget);
 
-/// Keeps a site's runs in step with the hub's orders, its policy and its steward's decisions.
+/// Keeps a site's runs in step with the hub's orders, its policy and the decisions in its record.
 class site_core {
  public:
   explicit site_core(site_folder stored) : self_(std::move(stored)), spending_(self_.spending) {}
 
-  /// Returns what the owner must do, in order. The first event is `folder_read`.
+  /// Returns what the owner must do, in order. The first events are `record_grown` and
+  /// `folder_read`.
   [[nodiscard]] std::vector<site_effect> step(site_event event, wall_time now);
 
   /// Its offer and its latest runs.
@@ -72,6 +73,8 @@ class site_core {
   void on(site_events::message_heard& heard);
   void on(const site_events::message_malformed& malformed);
   void on(site_events::folder_read& read);
+  void on(const site_events::record_grown& grown);
+  void on(const site_events::run_erased& erased);
   void on(const site_events::file_stored& stored);
   void on(const site_events::task_failed& failed);
   void on(site_events::reviewed& reviewed);
@@ -111,6 +114,8 @@ class site_core {
   /// Null unless that run waits for this task.
   local_run* waiting_for(const task_id& task);
   [[nodiscard]] json approval_of(const std::string& run) const;
+  /// Its own, but with the largest `minimum_sites` of the sites if it releases for all of them.
+  [[nodiscard]] static release_terms final_terms(const local_run& run);
   [[nodiscard]] json row_of(const local_run& run) const;
 
   void record(json entry);
@@ -118,10 +123,17 @@ class site_core {
   void record_status(local_run& run);
   void record_projects();
   /// Stops it, and has its files erased once nothing writes them.
-  void delete_run(const std::string& id, const std::string& by, const std::string& reason);
+  void delete_run(const std::string& id, json fields);
+  void follow_deletion(const std::string& id, const std::string& by);
+  /// Has the run erased, perhaps again, and then confirms that to the hub.
+  void confirm_deletion(const std::string& id, const json& request);
+  void record_gap(const json& signed_head);
+  [[nodiscard]] bool has_gap() const { return self_.history.decisions().has_gap; }
   void apply_retention();
   void erase_deleted();
 
+  /// Tells the hub which runs the site has.
+  void list_runs();
   void send(site_message message);
   void store(std::string path, std::string content);
   void store_decisions(const std::string& run);
@@ -136,8 +148,12 @@ class site_core {
   folder_state folder_;
   site_offer offer_;
   std::map<std::string, local_run> runs_;
-  std::set<std::string> unerased_;  ///< Deleted runs that may have files.
-  names announced_;                 ///< Active when the hub last greeted.
+  std::set<std::string> unerased_;           ///< Deleted runs that may have files.
+  std::map<std::string, json> unconfirmed_;  ///< The requests to delete them, by run.
+  messages::merkle_tree tree_;               ///< Of the record on the disk.
+  std::uint64_t decided_ = 0;                ///< Its length up to the latest decision.
+  std::string invitation_;                   ///< For the hub's jobs.
+  names announced_;                          ///< Active when the hub last greeted.
   json pending_;
   std::map<std::string, std::string> unstored_;  ///< Files to write, by path.
   std::string store_problem_;
@@ -147,6 +163,7 @@ class site_core {
   int hub_protocol_ = 0;  ///< 0: the hub has not greeted in this session.
   std::uint64_t tasks_ = 0;
   std::uint64_t rejected_ = 0;
+  wall_time erase_again_at_ = 0;
   wall_time now_ = 0;
   std::vector<site_effect> out_;
 };

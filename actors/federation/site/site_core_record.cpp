@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/federation/format/deletion.hpp"
+#include "messages/assertion.hpp"
+
 namespace starling::actors::federation {
 
 // What a site records, and when it deletes.
@@ -40,37 +43,84 @@ void site_core::record_projects() {
   }
 }
 
-void site_core::hear(const deletion_message& deletion) {
-  const auto request = verified_json("deletion 1", deletion.document);
-  const auto run = self_.history.of(request.at("plan"));
-  if (run.id.empty() || run.deleted) return;
-  const auto by = self_.members.name_of(request.at("signer"), "researcher");
-  require(!by.empty() && self_.members.shares_run(by, run.project, run.researcher),
-          "only a member of its project can have run " + short_id(run.id) + " deleted");
-  delete_run(run.id, by, request.value("reason", "").substr(0, 500));
+void site_core::on(const site_events::record_grown& grown) {
+  for (const auto& leaf : grown.leaves) tree_.append(leaf);
+  STARLING_ASSERT(grown.decided <= tree_.size(), "a decision lies beyond the end of the record");
+  const bool had_gap = has_gap();
+  bool admits_member = false;
+  for (const auto& entry : grown.entries) {
+    self_.history.add(entry, now_);
+    if (entry.at("type") == "deletion") follow_deletion(entry.at("run"), entry.value("by", ""));
+    for (const auto& need : entry.value("needs", names()))
+      admits_member = admits_member || need.starts_with("member-");
+  }
+  if (std::exchange(decided_, grown.decided) != decided_) update_offer();
+  if (had_gap && !has_gap() && hub_protocol_ >= 2) {
+    list_runs();
+    out_.emplace_back(site_effects::take_invitation{invitation_});
+  }
+  if (!grown.entries.empty()) reconcile_all(admits_member);
 }
 
-void site_core::delete_run(const std::string& id, const std::string& by,
-                           const std::string& reason) {
-  auto entry =
-      record_entry("deletion", id, self_.history.of(id).project, {{"by", by}, {"reason", reason}});
-  if (folder_.deleted.contains(id)) {
-    self_.history.add(entry, now_);  // it is in the record already
-  } else {
+void site_core::record_gap(const json& signed_head) {
+  if (auto entry = self_.history.gap_entry(signed_head, tree_, *self_.key); !entry.is_null())
     record(std::move(entry));
+  if (!has_gap()) return;
+  log(site_effects::log::level::error, gap_problem);
+  update_offer();
+  reconcile_all(false);
+}
+
+void site_core::hear(const deletion_message& deletion) {
+  const auto request = deletion_request::read(deletion.document);
+  const auto run = self_.history.of(request.run);
+  if (!run.id.empty() && run.deletion.is_null()) {
+    request.require_right(self_.members, run.project, run.researcher, run.submitted);
+    delete_run(run.id, {{"by", request.author(self_.members)},
+                        {"reason", request.reason},
+                        {"request", deletion.document}});
   }
+  // A run that is not in the record has no files, unless it is about to be.
+  if (!run.id.empty() || !runs_.contains(request.run))
+    confirm_deletion(request.run, deletion.document);
+}
+
+void site_core::delete_run(const std::string& id, json fields) {
+  const std::string by = fields.at("by");
+  record(record_entry("deletion", id, self_.history.of(id).project, std::move(fields)));
+  follow_deletion(id, by);
+}
+
+void site_core::follow_deletion(const std::string& id, const std::string& by) {
   log(site_effects::log::level::info, "run " + short_id(id) + " is deleted by " + by);
   unerased_.insert(id);
   if (runs_.contains(id)) reconcile(runs_.at(id));
 }
 
+void site_core::confirm_deletion(const std::string& id, const json& request) {
+  if (request.is_null() || hub_protocol_ < 3 || unconfirmed_.size() >= offered_results_max) return;
+  unconfirmed_[id] = request;
+  unerased_.insert(id);
+}
+
+void site_core::on(const site_events::run_erased& erased) {
+  if (const auto asked = unconfirmed_.extract(erased.run))
+    send(receipt_message{sign_receipt(erased.run, now_, *self_.key), asked.mapped()});
+}
+
 void site_core::apply_retention() {
+  // An erasure that has failed, or whose entry could not be written, is tried again.
+  for (const auto& entry : unconfirmed_) {
+    if (folder_.problem.empty() && now_ >= erase_again_at_) unerased_.insert(entry.first);
+  }
+  if (now_ >= erase_again_at_) erase_again_at_ = now_ + 10'000;
   if (!folder_.problem.empty()) return;
   for (const auto& id : self_.history.due(folder_.retention, now_)) {
     // After a restart, only the hub knows whether an interrupted run goes on.
     const bool is_over = self_.history.of(id).has_ended() ||
                          (hub_protocol_ > 0 && std::ranges::count(announced_, id) == 0);
-    if (is_over && !runs_.contains(id)) delete_run(id, "policy.retention_days", "");
+    if (is_over && !runs_.contains(id))
+      delete_run(id, {{"by", "policy.retention_days"}, {"reason", ""}});
   }
 }
 

@@ -40,6 +40,8 @@ void site_core::hear(const run_order& order) {
     decided.stop = as_text(order.stop).size() <= 1024 ? order.stop : json();
     store_decisions(order.id);
   }
+  // A restored hub has to end the run before it can delete it.
+  if (!order.is_active()) confirm_deletion(order.id, self_.history.of(order.id).deletion);
   if (!order.is_active() ||
       (!order.sites.empty() && std::ranges::count(order.sites, self_.name) == 0))
     return is_known ? forget(runs_.at(order.id)) : void();
@@ -74,10 +76,34 @@ void site_core::forget(local_run& run) {
     report(run, site_state::stopped);
 }
 
+release_terms site_core::final_terms(const local_run& run) {
+  auto terms = run.known.value().review.terms;
+  if (traits_of(run.plan.kind).origin != result_origin::first_site) return terms;
+  for (const auto& site : run.order.sites) {
+    // A hub that has spoilt an approval since the start gets the plan's minimum, which no site
+    // exceeds.
+    auto needed = run.plan.minimum;
+    rejection_by([&] {
+      needed = run.plan
+                   .signed_by_site(
+                       "approval 1", site,
+                       run.order.approvals.contains(site) ? run.order.approvals.at(site) : json())
+                   .value("minimum_sites", std::size_t{0});
+    });
+    terms.minimum_sites = std::max(terms.minimum_sites, needed);
+  }
+  return terms;
+}
+
 json site_core::approval_of(const std::string& run) const {
+  const auto found = runs_.find(run);
+  const auto minimum_sites = found != runs_.end() && found->second.known
+                                 ? found->second.known->review.terms.minimum_sites
+                                 : 0;
   return signed_json("approval 1",
                      {{"plan", run},
                       {"direct", self_.direct},
+                      {"minimum_sites", minimum_sites},
                       {"agreement", messages::to_hex(self_.key->agreement().public_key().bytes())}},
                      *self_.key);
 }
@@ -172,11 +198,18 @@ bool site_core::is_denied(local_run& run) {
           : run.plan.signed_by_site("denial 1", self_.name, signed_denial->second)
                 .at("at")
                 .get<wall_time>();
-  const auto known = self_.decisions.contains(id) ? self_.decisions.at(id) : run_decisions();
-  if (signed_at > std::max(known.denied, known.lifted) && !folder_.denied.contains(id))
-    store("denied/" + id,
-          folder_.denied[id] = "this site has signed that, before its folder was restored");
-  if (!folder_.denied.contains(id) && !unstored_.contains("denied/" + id)) return false;
+  const auto& steward = self_.history.decisions();
+  if (!steward.denied.contains(id)) {
+    auto known = self_.decisions.contains(id) ? self_.decisions.at(id) : run_decisions();
+    if (known.denied > known.lifted && steward.approved.contains("run-" + id)) {
+      known.lifted = self_.decisions.at(id).lifted = known.denied;
+      store_decisions(id);
+    }
+    if (std::max(signed_at, known.denied) <= known.lifted) return false;
+    record("denial", run,
+           {{"by", "the site"},
+            {"reason", "this site has signed that, before its folder was restored"}});
+  }
   auto& decided = self_.decisions[id];
   if (decided.denied <= decided.lifted || decided.denied < signed_at) {
     decided.denied = signed_at > decided.lifted ? signed_at : std::max(now_, decided.lifted + 1);
@@ -188,13 +221,15 @@ bool site_core::is_denied(local_run& run) {
 }
 
 bool site_core::awaits_approval(const local_run& run) const {
-  return run.known && !std::ranges::all_of(run.known->review.needs, [this](const auto& need) {
-           return folder_.approved.contains(need);
+  return run.known && !has_gap() &&
+         !std::ranges::all_of(run.known->review.needs, [this](const auto& need) {
+           return self_.history.decisions().approved.contains(need);
          });
 }
 
 std::string site_core::obstacle_to(const local_run& run) const {
   const auto& review = run.known->review;
+  if (has_gap()) return "its folder was restored, and its data steward must decide";
   if (awaits_approval(run))
     return self_.history.of(run.order.id).round > 0 || run.doing == work::hosting
                ? "its approval has been withdrawn"
@@ -221,7 +256,7 @@ void site_core::reconcile(local_run& run) {
     require(!is_still_stopped(run), "it has been stopped, and not resumed");
     if (is_denied(run))
       throw std::invalid_argument("its data steward has denied it: " +
-                                  folder_.denied[run.order.id]);
+                                  self_.history.decisions().denied.at(run.order.id));
     run.plan.require_members(self_.members, {self_.name});
     if (!folder_.problem.empty() && run.doing == work::none)
       return report(run, site_state::pending,
@@ -339,7 +374,7 @@ void site_core::start(local_run& run) {
   record.attempt = order.attempt;
   run.known->earlier = record;
   run.began_again = false;
-  double recorded = 0;
+  double recorded = self_.history.spent_in_gaps();
   const auto& ledger = folder_.ledgers[run.plan.dataset];
   for (const auto& earlier : self_.history.runs()) {
     // A data set that is gone may have been renamed.
@@ -467,8 +502,8 @@ void site_core::on(const site_events::host_ended& ended) {
     std::ranges::copy_if(
         run.known->earlier.sites, std::back_inserter(result->left),
         [&](const auto& site) { return std::ranges::count(result->sites, site) == 0; });
-    out_.emplace_back(
-        site_effects::store_result{assign(run, work::signing), *std::move(result), terms});
+    out_.emplace_back(site_effects::store_result{assign(run, work::signing), *std::move(result),
+                                                 final_terms(run)});
   } else {
     fail(run, {result.error(), ended.why.subject}, ended.status);
   }

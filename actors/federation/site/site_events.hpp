@@ -5,6 +5,7 @@
 #include "actors/federation/format/spending.hpp"
 #include "actors/federation/site/gate.hpp"
 #include "actors/federation/site/grants.hpp"
+#include "messages/audit/merkle_tree.hpp"
 
 namespace starling::actors::federation {
 
@@ -48,11 +49,8 @@ struct folder_state {
   std::map<std::string, double> budgets;  ///< By data set; 0: none.
   std::map<std::string, ledger_state> ledgers;
   std::set<std::string> missing_files;  ///< By data set.
-  std::set<std::string> approved;
-  std::map<std::string, std::string> denied;  ///< The reason, by run.
   site_grants grants;
-  wall_time retention = 0;        ///< 0: runs are kept.
-  std::set<std::string> deleted;  ///< The runs that other processes have deleted since the start.
+  wall_time retention = 0;  ///< 0: runs are kept.
   std::map<std::string, catalogue_entry> catalogue;
 
   bool operator==(const folder_state&) const = default;
@@ -79,6 +77,16 @@ struct message_malformed {
 };
 struct folder_read {
   folder_state state;
+};
+/// The lines that the record has gained on the disk. The first such event has all of them.
+struct record_grown {
+  std::vector<messages::merkle_hash> leaves;
+  std::uint64_t decided = 0;  ///< The record's length up to its latest decision.
+  std::vector<json> entries;  ///< Those that others have written since the core's start.
+};
+/// Answers `erase_run` if that has succeeded, and the record is on the disk.
+struct run_erased {
+  std::string run;
 };
 /// Answers `store_file`, before any other event.
 struct file_stored {
@@ -130,7 +138,7 @@ using site_event =
                  site_events::message_malformed, site_events::folder_read, site_events::file_stored,
                  site_events::task_failed, site_events::reviewed, site_events::host_progressed,
                  site_events::host_ended, site_events::result_stored, site_events::result_uploaded,
-                 site_events::time_passed>;
+                 site_events::time_passed, site_events::record_grown, site_events::run_erased>;
 
 namespace site_effects {
 

@@ -1,5 +1,7 @@
 #include "actors/federation/site/site_history.hpp"
 
+#include <algorithm>
+
 namespace starling::actors::federation {
 
 json record_entry(const char* type, const std::string& run, const std::string& project_name,
@@ -29,6 +31,8 @@ json request_entry(const run_plan& plan, const json& document, const roster& mem
 
 void site_history::add(const json& entry, wall_time time) {
   const auto type = entry.value("type", "");
+  decisions_.add(entry, time);
+  if (type == "gap") add_gap(entry);
   if (entry.contains("content")) contents_[type + entry.value("project", "")] = entry.at("content");
   if (!entry.contains("run")) return;
   time = entry.value("imported", time);
@@ -56,7 +60,30 @@ void site_history::add(const json& entry, wall_time time) {
     spent_[run.project] += entry.value("epsilon", 0.0);
   } else if (type == "deletion") {
     run.deleted = true;
+    if (entry.contains("request")) run.deletion = entry.at("request");
   }
+}
+
+void site_history::add_gap(const json& entry) {
+  gaps_.insert(entry.at("head").value("signature", ""));
+  for (const auto& one : entry.at("spent").items()) {
+    const double lost = std::max(0.0, one.value().get<double>() - spent_[one.key()]);
+    spent_[one.key()] += lost;
+    spent_in_gaps_ += lost;
+  }
+}
+
+json site_history::gap_entry(const json& signed_head, const messages::merkle_tree& tree,
+                             const messages::identity& site) const {
+  if (signed_head.is_null()) return nullptr;
+  const auto claim = record_claim::read(signed_head, site);
+  const bool has_all = claim.head.size <= tree.size() && tree.head(claim.head.size) == claim.head &&
+                       std::ranges::all_of(claim.spent, [this](const auto& one) {
+                         return one.second <= spent_by(one.first) + 1e-9;
+                       });
+  if (has_all || gaps_.contains(signed_head.at("signature"))) return nullptr;
+  return record_entry(
+      "gap", "", "", {{"head", signed_head}, {"entries", claim.head.size}, {"spent", claim.spent}});
 }
 
 const recorded_run& site_history::of(const std::string& run) const {

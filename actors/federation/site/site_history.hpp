@@ -1,6 +1,9 @@
 #pragma once
 
-#include "actors/federation/format/run_messages.hpp"
+#include <set>
+
+#include "actors/federation/format/record_claim.hpp"
+#include "actors/federation/site/site_decisions.hpp"
 
 namespace starling::actors::federation {
 
@@ -19,6 +22,7 @@ struct recorded_run {
   wall_time changed = 0;  ///< When the site last worked on it. Retention counts from here.
   double epsilon = 0;     ///< Charged to its project's share.
   bool deleted = false;
+  json deletion{};  ///< The request, if a researcher has had it deleted.
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE(recorded_run, id, name, researcher, project, dataset, kind, state,
                                  reason, round, submitted, deleted)
@@ -43,13 +47,27 @@ class site_history {
   [[nodiscard]] const recorded_run& of(const std::string& run) const;
   /// Oldest first.
   [[nodiscard]] const std::vector<recorded_run>& runs() const { return runs_; }
+  [[nodiscard]] const site_decisions& decisions() const { return decisions_; }
   [[nodiscard]] double spent_by(const std::string& project_name) const;
+  /// By project.
+  [[nodiscard]] const std::map<std::string, double>& spent() const { return spent_; }
+  /// The part of that which lost entries have spent.
+  [[nodiscard]] double spent_in_gaps() const { return spent_in_gaps_; }
+  /// The entry for what the site has signed and this record lacks; null if that is nothing, or
+  /// recorded already. `tree`: of its lines. Rejects a document that is not the site's.
+  [[nodiscard]] json gap_entry(const json& signed_head, const messages::merkle_tree& tree,
+                               const messages::identity& site) const;
   /// The runs that are not deleted, and have been idle for `retention`. 0 keeps them all.
   [[nodiscard]] names due(wall_time retention, wall_time now) const;
   /// Whether an entry of the type `policy` or `catalogue` repeats the last one.
   [[nodiscard]] bool repeats(const json& entry) const;
 
  private:
+  void add_gap(const json& entry);
+
+  site_decisions decisions_;
+  std::set<std::string> gaps_;  ///< The signatures of the heads that have shown them.
+  double spent_in_gaps_ = 0;
   std::vector<recorded_run> runs_;
   std::map<std::string, std::size_t> positions_;
   std::map<std::string, double> spent_;

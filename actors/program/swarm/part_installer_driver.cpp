@@ -10,6 +10,7 @@
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/program/site/table_remarks.hpp"
+#include "actors/program/swarm/masked_program.hpp"
 #include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/datasets/columns/reader_comparison.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
@@ -220,17 +221,8 @@ std::optional<rejected_part> process_installer::check_swarm_fit(const part& inst
   const bool masked = options_.secure_aggregation.enabled;
   if (!is_site || (!masked && options_.program.noise == 0)) return std::nullopt;
   for (const auto& place : installed.disclosures()) {
-    if (masked && place.second.names_site)
-      return publicly_rejected("secure_aggregation.enabled",
-                               "secure_aggregation.enabled hides nothing from a program that uses "
-                               "site(); remove either");
-    for (const auto& value : place.second.values) {
-      if (value.kind == "sum" || value.level == grade::open) continue;
-      const std::string key = masked ? "secure_aggregation.enabled" : "program.noise";
-      return publicly_rejected(key, key + " covers only sums, and \"" + value.name +
-                                        "\" leaves the site by " + value.kind +
-                                        "; remove this key");
-    }
+    if (const auto why = why_not_covered(place.second, masked))
+      return publicly_rejected(masked ? "secure_aggregation.enabled" : "program.noise", *why);
   }
   return std::nullopt;
 }

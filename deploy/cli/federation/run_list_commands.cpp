@@ -4,6 +4,7 @@
 #include "deploy/report/figures/text_table.hpp"
 #include "deploy/server/federation/plan/views.hpp"
 #include "messages/text/listed.hpp"
+#include "messages/text/printable.hpp"
 
 namespace starling::deploy::federation {
 
@@ -27,6 +28,21 @@ void list_runs(const run_list_arguments& a) {
       all.begin(), all.end(), [](const json& run) { return run.value("ended", wall_time{0}) > 0; });
   if (std::to_string(ended) == limit)
     log_line("for older runs, add --before " + short_id(all.back().at("id")));
+}
+
+std::string deletion_text(const std::string& run, const std::map<std::string, bool>& sites) {
+  names confirmed, others;
+  for (const auto& [site, has_confirmed] : sites)
+    (has_confirmed ? confirmed : others).push_back(site);
+  auto text =
+      short_id(run) +
+      " is deleted at the hub. Runs that start from its model, or evaluate it, keep their copy.\n";
+  if (!confirmed.empty()) text += "Confirmed by: " + messages::listed(confirmed) + '\n';
+  if (!others.empty())
+    text += "Not confirmed by: " + messages::listed(others) +
+            "\nA site deletes it once it is connected; repeat this command to see that. Release "
+            "0.4.0 deletes without confirming.\n";
+  return text;
 }
 
 void add_filters(subcommand<run_list_arguments>& runs) {
@@ -58,9 +74,11 @@ void compare_runs(researcher& self, const names& ids, bool as_json) {
       log_line("warning: run " + short_id(id) + ": " + warning);
   }
   all["differences"] = differences_of(runs);
+  if (as_json) return print(all.dump(2) + '\n');
   const auto tables = comparison_tables(runs);
-  print(as_json ? all.dump(2) + '\n'
-                : text_table(tables[0].second) + '\n' + text_table(tables[1].second));
+  print(text_table(tables[0].second) + '\n' + text_table(tables[1].second));
+  for (const auto& [title, rows] : std::span(tables).subspan(2))
+    print('\n' + messages::printable(title) + '\n' + text_table(rows));
 }
 
 void add_run_list_commands(CLI::App& group) {
@@ -77,17 +95,14 @@ void add_run_list_commands(CLI::App& group) {
         researcher(a.folder).run(a.run, "tags", {{a.removes ? "remove" : "add", a.tags}});
     print(text_table(runs_table(json::array({run}))));
   });
-  command erase(
-      group, "delete", "Delete runs at the hub and at the sites; their records and ledgers stay",
-      [](const arguments& a) {
-        for (const auto& run : a.runs) {
-          researcher(a.folder).erase(run, a.reason);
-          print(
-              short_id(run) +
-              " is deleted at the hub. Sites from release 0.4.0 on follow once they "
-              "are connected. Runs that start from its model, or evaluate it, keep their copy.\n");
-        }
-      });
+  command erase(group, "delete",
+                "Delete runs at the hub and at the sites, and show which have confirmed it; their "
+                "records and ledgers stay",
+                [](const arguments& a) {
+                  for (const auto& run : a.runs) {
+                    print(deletion_text(run, researcher(a.folder).erase(run, a.reason)));
+                  }
+                });
   for (auto* one : {&runs, &compare, &tag, &erase})
     one->option("--as", &arguments::folder, "The researcher's folder", "DIR")->required();
   for (auto* one : {&runs, &compare})

@@ -1,5 +1,6 @@
 // What a site's data steward decides, and the record of it.
 #include "deploy/cli/federation/federation_commands.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/report/figures/text_table.hpp"
 #include "deploy/server/federation/client/confirmation_driver.hpp"
 #include "deploy/server/federation/pages/record_views.hpp"
@@ -21,7 +22,7 @@ struct steward_arguments : code_approval {
 using steward_command = subcommand<steward_arguments>;
 
 void print_pending(const steward_arguments& a) {
-  const auto groups = pending_groups(a.site());
+  const auto groups = pending_groups(a.site(), decisions_of(a.site()));
   if (groups.empty())
     print(
         "No run awaits approval.\nIf a run waits for this site all the same, `starling site check` "
@@ -88,6 +89,18 @@ void print_record(const steward_arguments& a) {
                   : text_table(record_table(entries)) + finding + '\n');
 }
 
+/// It needs no steward's name, because a restored site may know none of the present ones.
+void reconcile_folder(const steward_arguments& a) {
+  const auto lines = reconcile_site(
+      a.site(), a.steward.empty()
+                    ? steward_act{process_user(), "account " + process_user(), a.reason}
+                    : a.act());
+  if (lines.empty())
+    return print(
+        "No ledger is behind what the site has heard from the hub, and its record has no gap.\n");
+  for (const auto& line : lines) print(line + '\n');
+}
+
 void add_log_command(CLI::App& group) {
   using arguments = steward_arguments;
   steward_command log(group, "log",
@@ -116,7 +129,8 @@ void add_name_commands(CLI::App& group) {
     print(a.steward + " is removed\n");
   });
   steward_command list(stewards, "list", "List the stewards", [](const arguments& a) {
-    for (const auto& name : names_in(a.site().folder / "stewards")) print(name + '\n');
+    for (const auto& [name, hash] : decisions_of(a.site()).stewards)
+      print(name + (hash.empty() ? " (needs a new token)\n" : "\n"));
   });
   for (auto* one : {&add, &remove, &list})
     one->option("DIR", &arguments::folder, "The site's folder");
@@ -160,7 +174,7 @@ void add_steward_commands(CLI::App& group) {
   steward_command approvals(group, "approvals",
                             "List the approved code, with its project and data set",
                             [](const arguments& a) {
-                              const auto rows = approvals_table(a.site());
+                              const auto rows = approvals_table(decisions_of(a.site()));
                               print(rows.size() > 1 ? text_table(rows) : "No code is approved.\n");
                             });
   steward_command revoke(group, "revoke", "Withdraw the approval of code, and stop it at this site",
@@ -178,18 +192,15 @@ void add_steward_commands(CLI::App& group) {
           print(short_id(id) + " is deleted\n");
         print(unless_confirmed(a.site()));
       });
-  steward_command reconcile(
-      group, "reconcile", "After a restore, add to the ledgers what the site has signed",
-      [](const arguments& a) {
-        const auto lines = reconcile_ledgers(a.site());
-        if (lines.empty()) print("No ledger is behind what the site has heard from the hub.\n");
-        for (const auto& line : lines) print(line + '\n');
-      });
+  steward_command reconcile(group, "reconcile",
+                            "After a restore, accept the gap in the record, and add to the ledgers "
+                            "what the site has signed",
+                            reconcile_folder);
   for (auto* one : {&pending, &approve, &deny, &approvals, &revoke, &erase, &reconcile})
     one->option("DIR", &arguments::folder, "The site's folder");
   for (auto* one : {&approve, &deny})
     one->option("RUN", &arguments::runs, "The id of a run or a sweep, or its first digits");
-  for (auto* one : {&approve, &deny, &revoke, &erase}) {
+  for (auto* one : {&approve, &deny, &revoke, &erase, &reconcile}) {
     one->option("--reason", &arguments::reason,
                 one == &deny ? "For the record, and what the researcher is told" : "For the record",
                 "TEXT");

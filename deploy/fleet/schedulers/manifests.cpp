@@ -112,10 +112,10 @@ spec:
     metadata: {labels: {app: starling-~name~}}
     spec:
       automountServiceAccountToken: false
-      enableServiceLinks: false
+      enableServiceLinks: false~users~
       securityContext:
         {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001,
-         seccompProfile: {type: RuntimeDefault}}
+         seccompProfile: {type: ~seccomp~}}
       containers:
         - name: starling
           image: ~image~
@@ -131,7 +131,7 @@ spec:
               # The kubelet gives the group access to all files whenever it mounts the volume.
               find . -mindepth 1 -name lost+found -prune -o -user $(id -u) -exec chmod go= {} +
               exec starling ~command~ . --log json ~flag~
-          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}~sandbox~}
           livenessProbe: {httpGet: {path: /healthz, ~probe~}, timeoutSeconds: 5}
           readinessProbe: {httpGet: {path: /readyz, ~probe~}, timeoutSeconds: 5}
           volumeMounts: [{name: files, mountPath: /files}, {name: state, mountPath: /state}]
@@ -325,7 +325,15 @@ std::string standing_unit(const standing_service& service, const std::string& pr
 std::string standing_manifests(const standing_service& service,
                                const std::vector<archived_file>& files, const std::string& image) {
   const bool listens = !service.port.empty();
+  const bool isolates = service.runs_code && service.isolates_code;
   const std::map<std::string_view, std::string> values{
+      {"users", isolates ? "\n      # Isolated code needs user namespaces, and the Pod Security "
+                           "level privileged.\n      hostUsers: false"
+                         : ""},
+      {"seccomp", isolates ? "Unconfined" : "RuntimeDefault"},
+      {"sandbox", isolates ? ",\n                            procMount: Unmasked, appArmorProfile: "
+                             "{type: Unconfined}"
+                           : ""},
       {"name", service.name},
       {"command", service.command},
       {"image", as_text(image)},

@@ -157,6 +157,32 @@ std::string results_text(const programs::program_results& results) {
   return text;
 }
 
+std::vector<std::pair<std::string, std::vector<std::vector<std::string>>>> results_tables(
+    const programs::program_results& results) {
+  const auto title = results_title(results);
+  decltype(results_tables(results)) all;
+  if (!results.failure.empty())
+    all.push_back({title, {{"no result"}, {printable(results.failure)}}});
+  for (const auto& table : results.tables) {
+    if (!table.printed || table.rows.empty()) continue;
+    auto shown = shown_rows(table);
+    std::ranges::replace(shown.caption, '\n', ' ');
+    all.emplace_back(
+        title + ", " + shown_key(table.name) + (shown.caption.empty() ? "" : ". " + shown.caption),
+        std::move(shown.rows));
+  }
+  if (!results.facts.empty()) {
+    auto& rows = all.emplace_back(title, std::vector<std::vector<std::string>>(2)).second;
+    for (const auto& [name, cell] : results.facts) {
+      rows[0].push_back(shown_key(name));
+      rows[1].push_back(shown_cell(cell));
+    }
+  }
+  for (const auto& one : results.analyses)
+    std::ranges::move(results_tables(one), std::back_inserter(all));
+  return all;
+}
+
 std::string results_page(const programs::program_results& results) {
   return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
          "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; "

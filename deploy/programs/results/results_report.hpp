@@ -13,6 +13,10 @@ namespace starling::deploy {
 /// The facts and tables for a terminal, without the warnings and the failure.
 std::string results_text(const programs::program_results& results);
 
+/// The facts and tables as they are printed, each with a title. A table's first row is its head.
+std::vector<std::pair<std::string, std::vector<std::vector<std::string>>>> results_tables(
+    const programs::program_results& results);
+
 /// One self-contained page, with a forest plot, survival curves or histograms where they apply.
 std::string results_page(const programs::program_results& results);
 

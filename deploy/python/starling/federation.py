@@ -145,9 +145,12 @@ class Federation:
         change = {"add": _listed(add), "remove": _listed(remove)}
         return list(self._call("tags", run=run, body=change)["tags"])
 
-    def delete(self, run: str, reason: str = "") -> None:
-        """Deletes a run that has ended, at the hub and at its sites, which record the reason."""
-        self._call("delete", run=run, reason=reason)
+    def delete(self, run: str, reason: str = "") -> dict[str, bool]:
+        """Deletes a run that has ended, at the hub and at its sites, which record the reason.
+
+        Returns whether each site has confirmed that. Call it again to see which have since.
+        """
+        return dict(self._call("delete", run=run, reason=reason))
 
     def status(self, run: str) -> dict[str, Any]:
         """A run's `state`, `reason`, `round`, `curve` and `log`, as the hub reports them."""

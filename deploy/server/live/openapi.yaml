@@ -785,7 +785,18 @@ paths:
       responses:
         200:
           description: It has succeeded.
-          content: {application/json: {schema: {type: object, properties: {id: {type: string}, state: {type: string}, at_sites: {type: boolean}}}}}
+          content: {application/json: {schema: {type: object, properties: {id: {type: string}, state: {type: string}, at_sites: {type: boolean}, receipts: {type: object, description: "By site: its signed receipt, or null."}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/runs/{run}/deletion:
+    parameters: [{name: run, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getDeletion
+      summary: Get the receipts of the sites that have deleted a run.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {id: {type: string}, state: {type: string}, at_sites: {type: boolean}, receipts: {type: object, description: "By site: its signed receipt, or null."}}}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/federation/runs/{run}/run.json:
     parameters: [{name: run, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{1,40}$"}}]
@@ -912,6 +923,32 @@ paths:
     post:
       operationId: denyRun
       summary: Deny or stop a run at this site.
+      tags: [site]
+      requestBody:
+        content: {application/json: {schema: {type: object, properties: {reason: {type: string}}}}}
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {message: {type: string}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/site/runs/{run}/delete:
+    parameters: [{name: run, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: deleteRunAtSite
+      summary: Stop a run at this site, and delete its files.
+      tags: [site]
+      requestBody:
+        content: {application/json: {schema: {type: object, properties: {reason: {type: string}}}}}
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {message: {type: string}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/site/code/{code}/revoke:
+    parameters: [{name: code, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: revokeCode
+      summary: Withdraw the approvals of code, by the first digits of its hash.
       tags: [site]
       requestBody:
         content: {application/json: {schema: {type: object, properties: {reason: {type: string}}}}}

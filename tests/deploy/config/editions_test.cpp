@@ -151,7 +151,7 @@ TEST_CASE("editions: a value is withdrawn when the program changes the run") {
 TEST_CASE("editions: a plan holds the values, and a site accepts no number") {
   namespace fed = deploy::federation;
   fed::run_plan plan;
-  plan.kind = "client";
+  plan.kind = actors::federation::run_kind::client;
   plan.sites = {"north", "south", "west"};
   for (const auto& site : plan.sites) plan.peers[site] = std::string(64, 'a');
   fed::add_setting(plan, {"swarm.edition", "2", ""});

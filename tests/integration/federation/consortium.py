@@ -181,6 +181,24 @@ class Consortium(unittest.TestCase):
             store.commit()
         self.serve("hub")
 
+    def back_up(self, name):
+        if name == "hub":
+            self.call("federation", "backup", "hub", "hub.copy")
+        else:
+            shutil.copytree(self.folder / name, self.folder / f"{name}.copy")
+
+    def restore(self, name):
+        self.kill(name)
+        shutil.rmtree(self.folder / name)
+        (self.folder / f"{name}.copy").rename(self.folder / name)
+
+    def unpack(self, sample):
+        """Folders that an earlier release has written."""
+        shutil.unpack_archive(ROOT / f"tests/integration/federation/{sample}.tar.gz", self.folder)
+        for file in self.folder.glob("*/member.json"):
+            file.write_text(json.dumps({**json.loads(file.read_text()),
+                                        "url": f"https://127.0.0.1:{self.port}"}))
+
     def record(self, site, kind=None, *flags):
         entries = json.loads(self.call("site", "log", site, "--json", *flags))
         return [entry for entry in entries if kind in (None, entry["type"])]

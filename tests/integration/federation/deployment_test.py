@@ -145,7 +145,10 @@ class Deployment(consortium.Consortium):
             self.run_program("promtool", "check", "metrics", given=metrics)
             (self.folder / "one.service").write_text(self.call(command, "unit", name))
             self.run_program("systemd-analyze", "verify", "./one.service")
-            objects = yaml.safe_load_all(self.call(command, "unit", name, "--kubernetes=starling"))
+            manifests = self.call(command, "unit", name, "--kubernetes=starling")
+            self.assertEqual("procMount: Unmasked" in manifests,
+                             command == "site" and consortium.has_user_namespaces())
+            objects = yaml.safe_load_all(manifests)
             self.run_program("node", "-e", """
                 for (const one of JSON.parse(require('fs').readFileSync(0)))
                   new (require(`kubernetes-models/${one.apiVersion}`)[one.kind])(one).validate();

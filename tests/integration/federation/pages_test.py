@@ -94,6 +94,35 @@ class Pages(consortium.Consortium):
         self.http("/api/v1/site", at="north", token=token)
         self.assertEqual(self.status, 401)
 
+    def test_a_steward_revokes_code_and_deletes_a_run(self):
+        token = self.call("site", "steward", "add", "north", "anna")
+        run = self.submit("--script=script.py", "--project=heart", "--sites=north,south",
+                          file="code.yaml")
+        self.approve(run, "south")
+        until(lambda: run in self.call("site", "pending", "north"))
+        self.call("site", "approve", "north", run, "--steward=anna")
+        self.ends(run)
+        code = self.call("site", "approvals", "north").splitlines()[-1].split()[0]
+        self.work("north", token, ("see", code), ("tab", run), ENTER, ("tab", "Reason"),
+                  ("type", "consent"), self.look("delete"), ("tab", "Delete its files"), ENTER,
+                  ("see", "its files are deleted"), ("tab", code), ENTER, self.look("revoke"),
+                  ("tab", "Revoke"), ENTER, ("see", "revokes code"))
+        self.assertEqual([(one["by"], one["reason"]) for one in self.record("north", "deletion")],
+                         [("anna", "consent")])
+        self.assertIn("No code", self.call("site", "approvals", "north"))
+
+    def test_a_statistic_s_page_and_comparison_have_its_estimates(self):
+        for name, cohort in ("old", "age >= 50"), ("young", "age < 50"):
+            self.call("program", "run", *consortium.FORMULA, "--where", cohort, "--data=patients",
+                      "--as=lab", "--project=heart", f"--report={name}", f"--csv={name}.csv")
+        runs = [one["id"][:12] for one in self.http("runs?kind=statistics")["runs"]]
+        estimate = float((self.folder / "young.csv").read_text().splitlines()[2].split(",")[1])
+        self.assertRegex(self.lab("compare", *runs),
+                         rf"(?s)--where +age < 50 +age >= 50.*\nage +{estimate:.5g} ")
+        (opened, _), = self.work("hub", self.lab("token"), ("see", runs[0]), ("tab", runs[0]), ENTER,
+                                 ("see", "coefficients"), self.look("estimates"))
+        self.assertRegex(opened, rf"(?s)pressure ~ age \+ weight.*{estimate:.5g}.*age < 50")
+
     def test_a_token_for_scraping_can_do_nothing_else(self):
         for at in "hub", "north":
             token = (self.folder / at / "metrics.token").read_text()

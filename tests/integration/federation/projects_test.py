@@ -1,8 +1,10 @@
 #!/usr/bin/python3
 """Projects, the sites' records, and deletion. Usage: projects_test.py STARLING"""
+import contextlib
 import json
 import os
 import shutil
+import sqlite3
 
 import consortium
 from consortium import FORMULA, ROOT, THREE, until
@@ -12,7 +14,7 @@ ENDLESS = "--set=rounds.max=1000000"
 A_MOMENT = 1e-6  # of a day
 OF_THE_SITE = {"site.yaml", "member.json", "member.key", "member.key.pub", "ca.pem", "token",
                "metrics.token", "roster.json", "rosters.json", "roster.lock", "serve.lock",
-               "record.lock", "pins.json", "pending.json", "spending.json", "stewards"}
+               "record.lock", "pins.json", "pending.json", "spending.json"}
 
 
 class Projects(consortium.Consortium):
@@ -143,6 +145,11 @@ class Projects(consortium.Consortium):
         for site in THREE[:2]:
             self.kill(site)
             shutil.rmtree(self.folder / site / "record")
+        self.kill("hub")  # it must not know better
+        with contextlib.closing(sqlite3.connect(self.folder / "hub/federation.sqlite")) as store:
+            store.executescript("DELETE FROM offers")
+        self.serve("hub")
+        for site in THREE[:2]:
             self.serve(site)
             # What another data set spends must not hide the loss.
             tables = ROOT / "examples/hospitals/data"
@@ -243,7 +250,7 @@ class Projects(consortium.Consortium):
         self.assertEqual(self.call("expire", "north", "--dry-run").count("would be"), 7)
         self.assertIn("runs", self.remains("north"))
         self.call("expire", "north/runs")
-        self.assertEqual(self.remains("north"), {"record", "ledgers"})
+        self.assertEqual(self.remains("north"), {"record", "ledgers", "code"})
         self.assertEqual(json.loads(self.call("verify", "north", "--json"))["status"], "intact")
 
 

@@ -142,10 +142,12 @@ class Release(consortium.Consortium):
         self.project("heart", "lab")
         self.assertIn("north or the hub runs release 0.3.0", self.lab(
             "submit", "swarm.yaml", "--project=heart", "--sites=north,south", status=2))
+        self.assertIn("the first site, north, or the hub runs release 0.3.0", self.call(
+            "program", "run", *FORMULA, "--sit-out", "--data=patients", "--as=lab", status=2))
         run = self.submit("--tag=mixed")
         self.ends(run)
         notes = str(self.verified(self.submit(file=run))["notes"])
-        self.assertIn("leave out north, west", notes)
+        self.assertIn("leave out north, west: a site of release 0.3.0 sends no counts", notes)
         self.assertEqual(re.findall(r"(\w+): its release scores all rows", notes),
                          ["north", "west"])
         self.lab("delete", run)

@@ -17,17 +17,6 @@ def random_labels(seed, rows):
 
 
 class Restore(consortium.Consortium):
-    def back_up(self, name):
-        if name == "hub":
-            self.call("federation", "backup", "hub", "hub.copy")
-        else:
-            shutil.copytree(self.folder / name, self.folder / f"{name}.copy")
-
-    def restore(self, name):
-        self.kill(name)
-        shutil.rmtree(self.folder / name)
-        (self.folder / f"{name}.copy").rename(self.folder / name)
-
     def spent(self, name):
         site, = (one for one in self.http("sites")["sites"] if one["name"] == name)
         return site["datasets"]["patients"]["spent"]
@@ -53,7 +42,7 @@ class Restore(consortium.Consortium):
             file.writelines(table.read_text().splitlines(keepends=True)[1:6])
         self.serve("hub")
         self.serve("south")
-        until(lambda: "south: its privacy ledger is behind" in self.state(run)["reason"])
+        until(lambda: "south: its folder was restored" in self.state(run)["reason"])
         self.assertIn("site reconcile", self.call("site", "check", "south", status=1))
         self.assertIn("had epsilon 0", self.call("site", "reconcile", "south"))
         found = self.verified(run)

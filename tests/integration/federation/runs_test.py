@@ -69,10 +69,7 @@ class Runs(consortium.Consortium):
         self.ends(self.submit(), "failed", "west: the run exceeds policy.memory_mb")
 
     def test_folders_of_version_1_open(self):
-        shutil.unpack_archive(ROOT / "tests/integration/federation/version1.tar.gz", self.folder)
-        for file in self.folder.glob("*/member.json"):
-            file.write_text(json.dumps({**json.loads(file.read_text()),
-                                        "url": f"https://127.0.0.1:{self.port}"}))
+        self.unpack("version1")
         found = json.loads(self.call("verify", "training", "--json"))
         self.urls, self.signer = {"hub": self.serve("hub")}, found["signer"]
         self.assertEqual(self.verified(found["run_id"]),
@@ -83,10 +80,7 @@ class Runs(consortium.Consortium):
         self.assertIn(found["run_id"], [entry["run"] for entry in self.record("west", "release")])
 
     def test_stored_projects_tags_deletions_and_records_open(self):
-        shutil.unpack_archive(ROOT / "tests/integration/federation/projects.tar.gz", self.folder)
-        for file in self.folder.glob("*/member.json"):
-            file.write_text(json.dumps({**json.loads(file.read_text()),
-                                        "url": f"https://127.0.0.1:{self.port}"}))
+        self.unpack("projects")
         self.call("verify", "west", "--witness-dir=result")
         self.assertIn("dr-west", self.call("site", "steward", "list", "west"))
         self.assertIn("auc", json.loads(self.call("verify", "result", "--json"))["figures"])
@@ -100,11 +94,7 @@ class Runs(consortium.Consortium):
         self.assertEqual(self.state(self.record("west", "deletion")[0]["run"])["error"], "deleted")
 
     def test_stored_stops_spending_and_factors_open(self):
-        shutil.unpack_archive(ROOT / "tests/integration/federation/reconciliation.tar.gz",
-                              self.folder)
-        for file in self.folder.glob("*/member.json"):
-            file.write_text(json.dumps({**json.loads(file.read_text()),
-                                        "url": f"https://127.0.0.1:{self.port}"}))
+        self.unpack("reconciliation")
         self.call("verify", "result")
         self.call("predict", "result", ROOT / "examples/hospitals/data/south.csv", "--site=south")
         self.configure("west", {"epsilon": 8})

@@ -1,7 +1,6 @@
 #!/usr/bin/python3
-"""A site that cannot start threads or list its denials. Usage: shortage_test.py STARLING"""
+"""A site that cannot start threads or read its record. Usage: shortage_test.py STARLING"""
 import contextlib
-import os
 import resource
 import shutil
 
@@ -42,7 +41,7 @@ class Shortage(consortium.Consortium):
         self.processes["north"].terminate()
         self.assertEqual(self.processes["north"].wait(60), 0)
 
-    def test_a_denial_holds_without_threads_and_without_its_folder(self):
+    def test_a_denial_holds_without_threads_and_without_its_record(self):
         run = self.submit(*ENDLESS)
         self.reaches(run, 1)
         with self.without_threads():
@@ -51,16 +50,11 @@ class Shortage(consortium.Consortium):
             until(lambda: self.state(run)["state"] != "running")
         self.assertIn("north", self.state(run)["reason"])
 
-        decisions = until(lambda: list(self.folder.glob(f"north/decisions/{run}*")))[0]
-        before = decisions.read_text()
-        denied = self.folder / "north/denied"
-        denied.chmod(0)
-        self.addCleanup(denied.chmod, 0o700)
-        os.utime(denied)
-        self.logged("north", "denied cannot be listed: Permission denied")
+        log = self.folder / "north/record/audit-log.jsonl"
         self.kill("north")
-        self.assertIn("cannot be listed", self.call("site", "serve", "north", at="north", status=1))
-        self.assertEqual(decisions.read_text(), before)
+        log.chmod(0)
+        self.addCleanup(log.chmod, 0o600)
+        self.assertIn("north/record", self.call("site", "serve", "north", at="north", status=1))
 
 
 if __name__ == "__main__":

@@ -12,12 +12,12 @@
 
 namespace starling::deploy::federation {
 
-namespace {
-
 bool has_server(const fs::path& folder) {
   const auto lock = actors::file_lock::take(folder / "serve.lock", {.shared = true});
   return !lock && lock.error().what == actors::lock_error::kind::held;
 }
+
+namespace {
 
 bool server_confirms(const fs::path& folder) {
   std::error_code problem;

@@ -7,6 +7,8 @@
 
 namespace starling::deploy::federation {
 
+[[nodiscard]] bool has_server(const fs::path& folder);
+
 /// For the server, before it reads the folder.
 std::vector<fs::path> confirmation_requests(const fs::path& folder);
 void confirm(const std::vector<fs::path>& requests);

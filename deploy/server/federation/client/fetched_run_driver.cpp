@@ -90,7 +90,7 @@ known_run read_fetched(const fs::path& folder) {
 }
 
 json verify_fetched(const fs::path& folder, const std::string& signer) {
-  auto [index, plan, results] = read_fetched(folder);
+  auto [index, plan, results, estimates] = read_fetched(folder);
   auto expected = results.files;
   for (const auto* name : {"report.html", "run.json", "rounds.csv"}) {
     if (index.at("files").contains(name))

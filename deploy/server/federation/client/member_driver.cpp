@@ -192,17 +192,21 @@ names hashes_of_content(std::string_view content) {
   return hashes;
 }
 
+std::string hub_client::content(const std::string& path, const names& hashes) {
+  std::string whole;
+  for (const auto& hash : hashes) {
+    const auto piece = send("GET", "content/" + hash);
+    require(sha256(piece) == hash && piece.size() <= piece_bytes,
+            "the hub's " + path + " is not the file that was signed");
+    whole += piece;
+  }
+  return whole;
+}
+
 void hub_client::download(const file_list& files, const fs::path& folder) {
   for (const auto& [path, hashes] : files) {
-    if (fs::exists(folder / path) && hashes_of(folder / path) == hashes) continue;
-    std::string content;
-    for (const auto& hash : hashes) {
-      const auto piece = send("GET", "content/" + hash);
-      require(sha256(piece) == hash && piece.size() <= piece_bytes,
-              "the hub's " + path + " is not the file that was signed");
-      content += piece;
-    }
-    write_file(folder / path, content);
+    if (!fs::exists(folder / path) || hashes_of(folder / path) != hashes)
+      write_file(folder / path, content(path, hashes));
   }
 }
 

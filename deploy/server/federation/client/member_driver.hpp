@@ -82,7 +82,8 @@ class hub_client {
   /// Sends the pieces that the hub lacks.
   void upload(const fs::path& folder, const file_list& files);
   void upload(std::string_view content);
-  /// Checks each piece against its hash.
+  /// These check each piece against its hash.
+  std::string content(const std::string& path, const names& hashes);
   void download(const file_list& files, const fs::path& folder);
 
  private:

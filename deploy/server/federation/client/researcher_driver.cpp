@@ -13,11 +13,15 @@
 #include "deploy/library/state/script_code.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
 #include "deploy/server/api/url_query.hpp"
+#include "deploy/server/federation/plan/plan_review.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
 #include "deploy/server/federation/plan/table_settings.hpp"
 #include "messages/text/hexadecimal.hpp"
 #include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
+#include "optimizers/programs/bundled/catalogue.hpp"
+#include "optimizers/programs/graph/passport.hpp"
+#include "optimizers/programs/graph/setting_note.hpp"
 
 namespace starling::deploy::federation {
 
@@ -103,24 +107,24 @@ fs::path read_submission(submission& what, run_plan& plan) {
   fs::path attached = file;
   plan.label = file.empty() ? "check" : fs::weakly_canonical(file).stem();
   if (!what.variables.empty()) {
-    plan.kind = "check";
+    plan.kind = run_kind::check;
     plan.settings["data.variables"] = json::parse(what.variables);
   } else if (fs::exists(file / "pyproject.toml")) {
-    plan.kind = "flower";
+    plan.kind = run_kind::flower;
   } else if (fs::is_directory(file) || file.extension() == ".safetensors") {
-    plan.kind = "evaluation";
+    plan.kind = run_kind::evaluation;
     if (fs::is_directory(file)) attached = optimizers::main_model_file(file);
   } else if (file.extension() == ".onnx") {
-    plan.kind = "statistics";
+    plan.kind = run_kind::statistics;
   } else {
     add_settings(plan, configured(parse_document_file(file, "a swarm file")), what.file);
     find_module(what, plan);
     attached = what.code.empty() ? what.script : what.code;
-    if (!attached.empty()) plan.kind = "client";
+    if (!attached.empty()) plan.kind = run_kind::client;
   }
-  require(what.code.empty() || (plan.kind == "client" && fs::is_directory(attached)),
+  require(what.code.empty() || (plan.kind == run_kind::client && fs::is_directory(attached)),
           "--code names a folder, and goes with a swarm file");
-  require((what.script.empty() && what.module.empty()) || plan.kind == "client",
+  require((what.script.empty() && what.module.empty()) || plan.kind == run_kind::client,
           "--script goes with a swarm file");
   require(attached.empty() || fs::exists(attached), attached.string() + ": no such file");
   return attached;
@@ -193,12 +197,28 @@ void check_plan(const run_plan& plan) try {
   auto options = options_of(plan);
   options.checkpoint.path = "checkpoint";
   if (options.checkpoint.every > 0) options.checkpoint.key = "key";
-  if (plan.kind == "training")
+  if (plan.kind == run_kind::training)
     actors::plan_swarm(options, {}, {.known = actors::run_context::stage::task, .site_data = true});
   if (plan.has_script()) actors::plan_swarm(options, actors::plug_ins_of_scripts(), {});
 } catch (const invalid_swarm& error) {
   const std::string text = error.what();
   throw std::invalid_argument(text.starts_with(error.key()) ? text : error.key() + ": " + text);
+}
+
+/// The first site reads the sums, and one of release 0.3.0 would fail only when they have left.
+void check_program(const run_plan& plan, const std::string& bytes, const json& known) {
+  review_masks(plan, bytes);
+  const auto file = programs::read_program(bytes);
+  const bool sits_out = std::ranges::any_of(
+      file.notes, [](const auto& note) { return note.second == programs::sits_out_note; });
+  const bool has_dictionary = programs::origin_of(file).options.contains("variables");
+  for (const auto& site : known) {
+    const bool is_old = site.value("protocol", 1) < 2 && !site.at("datasets").empty();
+    require(site.at("name") != plan.sites.front() || !is_old || (!sits_out && !has_dictionary),
+            "the first site, " + plan.sites.front() +
+                ", or the hub runs release 0.3.0, which has neither "
+                "--sit-out nor dictionaries; with a later hub, name another site first in --sites");
+  }
 }
 
 }  // namespace
@@ -211,7 +231,7 @@ run_plan researcher::first_plan(const submission& what, file_list& local) {
     plan.files[model_files.front()] = model_of(trained);
     require_native_model(what.file, !trained.plan.has_code());
     require(what.code.empty() && what.script.empty(), "--code and --script go with a swarm file");
-    plan.kind = "evaluation";
+    plan.kind = run_kind::evaluation;
     plan.label = short_id(trained.plan.id);
     inherit_data(what, trained.plan, plan);
     plan.project = trained.plan.project;
@@ -220,9 +240,9 @@ run_plan researcher::first_plan(const submission& what, file_list& local) {
   auto found = what;
   const auto attached = read_submission(found, plan);
   if (!found.script.empty()) plan.settings["script.file"] = script_among_code(found);
-  if (plan.kind == "evaluation")
+  if (plan.kind == run_kind::evaluation)
     require_native_model(attached, notes_of_model(attached)["members"] != "python");
-  if (plan.kind == "evaluation" && fs::exists(fs::path(what.file) / fetched_index)) {
+  if (plan.kind == run_kind::evaluation && fs::exists(fs::path(what.file) / fetched_index)) {
     const auto trained = read_fetched(what.file).plan;
     inherit_data(what, trained, plan);
     if (trained.federation == self_.authority) plan.project = trained.project;
@@ -235,7 +255,8 @@ run_plan researcher::first_plan(const submission& what, file_list& local) {
     for (const auto& name : code_of_source(source))
       plan.files[name] = local[source.folder / name] = hashes_of(source.folder / name);
   } else if (!attached.empty()) {
-    const std::string name = plan.kind == "statistics" ? "program.onnx" : "model.safetensors";
+    const std::string name =
+        plan.kind == run_kind::statistics ? "program.onnx" : "model.safetensors";
     plan.files[name] = local[fs::absolute(attached)] = hashes_of(attached);
   }
   return plan;
@@ -296,7 +317,15 @@ json researcher::sign(const submission& what) {
     resolve_edition_for(have_typed_reader(known.at("sites"), plan) && !starts_untyped, plan);
     if (!seen.insert(as_text(plan)).second) plan.nonce = fresh_id();  // a value is given twice
     plans.push_back(signed_json("plan 1", plan, *self_.key));
-    check_plan(run_plan::read(plans.back()));
+    const auto signed_plan = run_plan::read(plans.back());
+    check_plan(signed_plan);
+    if (plan.kind == run_kind::statistics) {
+      check_program(signed_plan,
+                    local.empty()
+                        ? hub_.content(plan.files.begin()->first, plan.files.begin()->second)
+                        : read_file(local.begin()->first),
+                    known.at("sites"));
+    }
   }
   hub_.upload({}, local);
   json body{{"plans", plans}};
@@ -327,14 +356,6 @@ json researcher::runs(const std::multimap<std::string, std::string>& filters) {
   return all;
 }
 
-void researcher::erase(const std::string& id, const std::string& reason) {
-  require(reason.size() <= 500, "a reason has at most 500 bytes");
-  const std::string whole = run(id).at("id");
-  require(whole.starts_with(id), "the hub has answered with another run");
-  run(whole, "delete",
-      signed_json("deletion 1", {{"plan", whole}, {"reason", reason}}, *self_.key));
-}
-
 /// Only the roster can vouch for another's plan: for its signer, or for sites that have accepted
 /// it.
 run_plan researcher::trusted_plan(const std::string& id, const json& state) {
@@ -357,6 +378,8 @@ known_run researcher::inspect(const std::string& id) {
   known_run found{state, trusted_plan(id, state), {}};
   if (state.at("state") == "finished")
     found.results = check_results(found.plan, state.at("results"), cosigners_of);
+  found.read_estimates(
+      [this](const std::string& hash) { return hub_.content("results.json", {hash}); });
   return found;
 }
 

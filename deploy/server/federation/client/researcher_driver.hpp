@@ -43,8 +43,10 @@ class researcher {
   json run(const std::string& id, const std::string& action = {}, const json& body = nullptr);
   /// Takes the parameters of `GET runs`.
   json runs(const std::multimap<std::string, std::string>& filters);
-  /// At the hub, and at each site when it is next connected.
-  void erase(const std::string& id, const std::string& reason);
+  /// At the hub, and at each site when it is next connected. It may be repeated. Waits up to five
+  /// seconds for the connected sites, and returns whether each site has signed that it has deleted
+  /// it.
+  std::map<std::string, bool> erase(const std::string& id, const std::string& reason);
   /// Verifies the plan, and the result if the run has finished.
   known_run inspect(const std::string& id);
   /// Verifies the result. With a folder, which must be new or of this run, also writes it there.

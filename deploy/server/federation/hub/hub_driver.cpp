@@ -2,6 +2,7 @@
 
 #include "actors/federation/hub/run_store_driver.hpp"
 #include "actors/metrics/metric_text_driver.hpp"
+#include "actors/system/network_storage_driver.hpp"
 #include "deploy/report/tiles.hpp"
 #include "deploy/server/federation/client/confirmation_driver.hpp"
 #include "deploy/server/federation/client/researcher_driver.hpp"
@@ -49,6 +50,8 @@ hub::hub(member self, log_function log, std::function<void(const std::string&)> 
         return bridge->attach(side, channel);
       }) {
   service_.members();  // throws if the roster is damaged
+  if (const auto warning = actors::network_storage_warning(self_.folder); !warning.empty())
+    log_("", 0, "warning: " + warning);
 }
 
 void hub::stop() {

@@ -39,6 +39,8 @@ class hub {
   json submit(const json& body);
   /// Rejects a run that is not the caller's.
   run_record own_run(const caller& who, const std::string& id);
+  /// Likewise, for one that has been deleted.
+  deleted_run own_deletion(const caller& who, const std::string& id);
   json state_of(const caller& who, const std::string& id);
   known_run inspect(const caller& who, const std::string& id);
   /// Those that the parameters of this name give.

@@ -20,6 +20,13 @@ std::pair<std::string, std::string> id_and_rest(const std::string& path) {
   return {path.substr(0, slash), slash == std::string::npos ? "" : path.substr(slash + 1)};
 }
 
+json deletion_state(const deleted_run& run) {
+  return {{"id", run.id},
+          {"state", "deleted"},
+          {"at_sites", !run.request.is_null()},
+          {"receipts", run.receipts}};
+}
+
 }  // namespace
 
 json hub::submit(const json& body) {
@@ -35,12 +42,12 @@ json hub::submit(const json& body) {
 
 run_record hub::own_run(const caller& who, const std::string& id) {
   auto run = service_.find(id);
-  if (!run && id.size() >= 6 && service_.is_deleted(id))
-    throw http_error(
-        410, "deleted",
-        "run " + short_id(id) +
-            " has been deleted at the hub; unless a researcher did that, each site keeps its files "
-            "until its own retention or its data steward deletes them");
+  if (!run && id.size() >= 6 && service_.deletion_of(id))
+    throw http_error(410, "deleted",
+                     "run " + short_id(id) +
+                         " has been deleted at the hub; `starling federation delete` shows which "
+                         "sites have deleted "
+                         "it, and asks the others");
   if (!run) throw http_error(404, "not_found", "no single run has an id that begins with " + id);
   const auto& plan = run->plan;
   if (!who.name.empty() && !service_.members()->shares_run(who.name, plan.project, plan.researcher))
@@ -49,6 +56,20 @@ run_record hub::own_run(const caller& who, const std::string& id) {
         "this run belongs to " +
             (plan.project.empty() ? plan.researcher : "a project of which you are not a member"));
   return *std::move(run);
+}
+
+deleted_run hub::own_deletion(const caller& who, const std::string& id) {
+  const auto run = id.size() >= 6 ? service_.deletion_of(id) : std::nullopt;
+  if (!run) throw http_error(404, "not_found", "no deleted run has an id that begins with " + id);
+  const auto members = service_.members();
+  const bool has_asked =
+      !run->request.is_null() && deletion_request::read(run->request).author(*members) == who.name;
+  if (!who.name.empty() && !has_asked &&
+      !members->shares_run(who.name, run->project, run->researcher))
+    throw http_error(
+        410, "deleted",
+        "run " + short_id(id) + " has been deleted at the hub, which does not know it as yours");
+  return *run;
 }
 
 json hub::state_of(const caller& who, const std::string& id) {
@@ -68,6 +89,8 @@ known_run hub::inspect(const caller& who, const std::string& id) {
   known_run run{state, run_plan::read(state.at("plan")), {}};
   if (state.at("state") == "finished")
     run.results = check_results(run.plan, state.at("results"), cosigners_of);
+  run.read_estimates(
+      [this](const std::string& hash) { return read_file(self_.folder / "content" / hash); });
   return run;
 }
 
@@ -83,8 +106,9 @@ std::vector<known_run> hub::inspect_all(const caller& who, const url_query& quer
 http_response hub::read_run(const caller& who, const std::string& rest) {
   const auto [id, file] = id_and_rest(rest);
   if (file.empty()) return json_answer(state_of(who, id));
+  if (file == "deletion") return json_answer(deletion_state(own_deletion(who, id)));
   const auto files = inspect(who, id).directory_files();
-  require(files.contains(file), "accepted: ID, ID/run.json, ID/rounds.csv");
+  require(files.contains(file), "accepted: ID, ID/run.json, ID/rounds.csv, ID/deletion");
   return {200, files.at(file), file.ends_with(".csv") ? "text/csv" : "application/json"};
 }
 
@@ -94,6 +118,14 @@ json hub::act_on_run(const caller& who, const std::string& rest, const std::stri
       {"stop", verb::stop}, {"resume", verb::resume}, {"tags", verb::tag}, {"delete", verb::erase}};
   const auto [id, action] = id_and_rest(rest);
   require(verbs.contains(action), "accepted: ID/stop, ID/resume, ID/tags, ID/delete");
+  const auto request = verbs.at(action) == verb::erase && !body.empty() && body != "{}"
+                           ? parse_object(body)
+                           : json();
+  if (!request.is_null() && !service_.find(id) && service_.deletion_of(id)) {
+    if (const auto known = own_deletion(who, id); known.request.is_null())
+      require_done(service_.command(hub_events::deletion_repeated{known, request}));
+    return deletion_state(own_deletion(who, id));
+  }
   hub_events::run_commanded command{verbs.at(action), who.name, own_run(who, id)};
   if (command.what == verb::tag) {
     const auto change = parse_object(body);
@@ -101,21 +133,19 @@ json hub::act_on_run(const caller& who, const std::string& rest, const std::stri
     command.added = change.value("add", names());
     command.removed = change.value("remove", names());
   }
-  if (command.what == verb::erase && !body.empty() && body != "{}")
-    command.deletion = parse_object(body);
+  command.deletion = request;
   require_done(service_.command(command));
   if (command.what != verb::erase) return state_of(who, id);
-  if (!service_.is_deleted(command.stored.order.id))
-    throw http_error(503, "failed", "the hub cannot write its database");
-  return {{"id", command.stored.order.id},
-          {"state", "deleted"},
-          {"at_sites", !command.deletion.is_null()}};
+  const auto deleted = service_.deletion_of(command.stored.order.id);
+  if (!deleted) throw http_error(503, "failed", "the hub cannot write its database");
+  return deletion_state(*deleted);
 }
 
 json hub::sites_for(const caller& who) {
   const auto members = service_.members();
   auto sites = service_.view().sites;
   for (auto& site : sites) {
+    if (site.at("name") != who.name) site.erase("record_head");
     std::erase_if(site.at("projects").get_ref<json::object_t&>(), [&](const auto& one) {
       return !who.name.empty() && !members->shares_run(who.name, one.first, "");
     });

@@ -131,6 +131,16 @@ std::string entry_text(const json& entry) {
   if (type == "release") return release_text(entry);
   if (type == "catalogue") return catalogue_text(entry);
   if (type == "steward") return field("name") + ' ' + field("change") + ", by " + who;
+  if (type == "migration") return "the decisions of an earlier release are taken into the record";
+  if (type == "gap")
+    return "the site had signed a record of " + entry.at("entries").dump() +
+           " entries that this one lacks; approvals of runs and code, and the stewards' tokens, "
+           "end";
+  if (type == "reconciliation")
+    return who + " reconciles the site with what it had signed" + reason +
+           (entry.at("ledgers").empty()
+                ? ""
+                : "; " + messages::listed(entry.at("ledgers").get<names>()));
   if (type == "unsigned") return "lines without a signature were moved to " + field("file");
   return field("site", "the record of ");
 }

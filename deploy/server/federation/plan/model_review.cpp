@@ -61,7 +61,7 @@ void review_schema(const run_plan& plan, const submitted_notes& notes, const sit
             "the model's column '" + messages::printable(column) +
                 "' may not be used (accepted: " + messages::listed(data.columns) + ')');
   }
-  if (plan.kind == "evaluation") {
+  if (plan.kind == run_kind::evaluation) {
     require(!options_of(plan).privacy.enabled() ||
                 std::ranges::all_of(schema->columns, is_read_by_names),
             "with noise, each row is read by itself, so a model can have no dates, no input for "

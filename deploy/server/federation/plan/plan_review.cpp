@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/program/swarm/masked_program.hpp"
+#include "actors/program/wire/masked_sums.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/programs/results/program_review.hpp"
@@ -50,11 +52,11 @@ void review_protections(const run_plan& plan, const swarm_options& options, cons
       require(!setting.key().starts_with("adversaries."),
               "simulated adversaries would weaken the protection that the policy needs");
   }
-  if (needs_privacy && plan.kind != "statistics") {
+  if (needs_privacy && plan.kind != run_kind::statistics) {
     const auto& privacy = options.privacy;
-    require(plan.kind != "evaluation" || privacy.enabled(),
+    require(plan.kind != run_kind::evaluation || privacy.enabled(),
             "this data set is evaluated only with noise: set privacy.epsilon");
-    require(plan.kind != "flower" && privacy.enabled() && !privacy.protects_members() &&
+    require(plan.kind != run_kind::flower && privacy.enabled() && !privacy.protects_members() &&
                 !privacy.shared_noise,
             "this data set takes part only in trainings with privacy.epsilon, for rows and with "
             "the site's own noise");
@@ -86,7 +88,7 @@ void review_data(const run_plan& plan, const swarm_options& options, const site_
           "that isolates code)");
   if (plan.has_code() && data_settings(plan).empty()) return;
   for (const auto& column : columns_of_cohort(options)) require_column(data, column);
-  if (plan.kind != "evaluation" || plan.settings.contains("data.where"))
+  if (plan.kind != run_kind::evaluation || plan.settings.contains("data.where"))
     require(plan.settings.value("data.kind", json("csv")) == data.kind,
             "this data set has data.kind: " + data.kind);
   if (!plan.trains_in_swarm() || data.columns.empty()) return;
@@ -171,7 +173,7 @@ std::map<std::string, std::string> columns_used(const run_plan& plan, const swar
                                                 const std::string& bytes, const std::string& site) {
   std::map<std::string, std::string> used;
   for (const auto& column : columns_of_cohort(options)) used[column] = "data.where";
-  if (plan.kind == "statistics") {
+  if (plan.kind == run_kind::statistics) {
     const auto file = programs::read_program(bytes);
     auto places = programs::places_of(file);
     std::erase_if(places,
@@ -281,9 +283,9 @@ void review_code(const run_plan& plan, const site_dataset& data, plan_review& re
 }
 
 std::string request_text(const run_plan& plan, const site_view& site) {
-  auto text = plan.researcher + " asks for a run of the kind " + plan.kind + " on " + plan.dataset +
-              ", with at least " + std::to_string(plan.minimum) + " of: " + listed(plan.sites) +
-              ".\n";
+  auto text = plan.researcher + " asks for a run of the kind " + to_string(plan.kind) + " on " +
+              plan.dataset + ", with at least " + std::to_string(plan.minimum) +
+              " of: " + listed(plan.sites) + ".\n";
   if (plan.project.empty()) return text;
   const auto& terms = site.members.projects.at(plan.project);
   return text + "Project " + plan.project + (terms.until.empty() ? "" : ", until " + terms.until) +
@@ -336,7 +338,7 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
   require(plan.federation == site.authority, "the plan is for another federation");
   plan.require_members(site.members, {site.name});
   const auto grant = require_granted(plan, site.file.grants(), site.members);
-  if (plan.kind == "check") return review_check(plan, site);
+  if (plan.kind == run_kind::check) return review_check(plan, site);
   const auto rules = site.file.policy.for_project(plan.project);
   require(!plan.has_code() || !rules.python.empty(), "policy.python names no interpreter");
   const auto& data = site.file.datasets.at(plan.dataset);
@@ -348,7 +350,8 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
   review.is_isolated = plan.has_code() && rules.isolation.value_or(false);
   auto& text = review.disclosure;
   const auto bytes = fetch_files();
-  if (plan.kind == "statistics") {
+  if (plan.kind == run_kind::statistics) {
+    review_masks(plan, bytes);
     text += statistics_disclosure(bytes, site, rules, data);
     text += "For a dry run: starling program show runs/" + plan.id + "/files/program.onnx --as " +
             site.name + " --data " + data.path.string() +
@@ -361,7 +364,7 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
       require(limit == 0 || review.epsilon <= limit, "--epsilon may be at most " + printed(limit) +
                                                          " at the delta " + printed(rules.delta));
   }
-  if (plan.kind == "evaluation") review_evaluation(bytes, data, review.epsilon > 0);
+  if (plan.kind == run_kind::evaluation) review_evaluation(bytes, data, review.epsilon > 0);
   const bool has_start = plan.files.contains(start_model_file);
   if (has_start)
     text += starts_from_own_result
@@ -369,7 +372,7 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
                 : "It starts from a model that the researcher has sent.\n";
   if (plan.trains_in_swarm()) text += training_disclosure(plan, options);
   review.terms = release_terms_of(plan, rules, data, review.epsilon);
-  review.terms.is_masked = plan.kind == "evaluation" && options.secure_aggregation.enabled;
+  review.terms.is_masked = plan.kind == run_kind::evaluation && options.secure_aggregation.enabled;
   text += release_statement(review.terms);
   const auto used = columns_used(plan, options, bytes, site.name);
   const auto present = used.empty() ? std::nullopt : table_columns();
@@ -391,6 +394,25 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
 std::string code_approval_of(const run_plan& plan) {
   return "code-" + code_hash(plan) + '.' +
          (plan.project.empty() ? plan.researcher : '@' + plan.project) + '.' + plan.dataset;
+}
+
+void review_masks(const run_plan& plan, const std::string& bytes) {
+  const auto options = options_of(plan);
+  const bool is_masked = options.secure_aggregation.enabled;
+  if (!is_masked && options.program.noise == 0) return;
+  require(!is_masked || plan.sites.size() >= programs::masked_sites_min,
+          "secure_aggregation.enabled: a statistic with masks needs three or more sites");
+  const auto file = programs::read_program(bytes);
+  const auto given = programs::origin_of(file).options;
+  for (const std::string option : {"by-site", "sit-out"})
+    require(!is_masked || !programs::option_flag(given, option),
+            "--" + option + " does not work with secure_aggregation.enabled; remove either");
+  for (const auto& place : programs::places_of(file)) {
+    if (place == programs::centre) continue;
+    const auto why =
+        programs::why_not_covered(programs::derive_parts(file, {place}).front().leaves, is_masked);
+    require(!why, why.value_or(""));
+  }
 }
 
 double program_noise(const std::string& bytes, const std::string& site) {

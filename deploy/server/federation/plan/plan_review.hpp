@@ -30,6 +30,9 @@ plan_review review_plan(
 /// project, it is for its researcher.
 std::string code_approval_of(const run_plan& plan);
 
+/// Rejects a statistic whose masks or noise do not fit its program. Its researcher checks that too.
+void review_masks(const run_plan& plan, const std::string& bytes);
+
 /// The noise multiplier of the site's parts of a program; 0 if they add none.
 double program_noise(const std::string& bytes, const std::string& site);
 

@@ -168,6 +168,32 @@ void resolve_edition(run_plan& plan) {
   }
 }
 
+namespace {
+
+bool applies_to(const run_plan& plan, const std::string& path) {
+  const auto is_among = [&](const names& all) { return std::ranges::count(all, path) > 0; };
+  switch (plan.kind) {
+    case run_kind::training:
+      return !path.starts_with("program.");
+    case run_kind::statistics:
+      return is_among({"program.noise", "secure_aggregation.enabled"});
+    case run_kind::evaluation:
+      return is_among(
+          {"data.where", "privacy.epsilon", "privacy.delta", "secure_aggregation.enabled"});
+    case run_kind::check:
+      return path == "data.variables";
+    case run_kind::client:
+      if (!path.starts_with("data.")) return !path.starts_with("program.");
+      return plan.has_script() &&
+             is_among({"data.kind", "data.label", "data.columns", "data.variables", "data.where"});
+    case run_kind::flower:
+      break;
+  }
+  return false;
+}
+
+}  // namespace
+
 swarm_options options_of(const run_plan& plan) {
   for (const auto& setting : plan.settings.items()) {
     const auto& path = setting.key();
@@ -178,22 +204,8 @@ swarm_options options_of(const run_plan& plan) {
             path + ": in a federation, only Python code can have personal layers");
     require(path != "data.reader" || setting.value() == "3",
             "data.reader: a plan can ask only for 3; the sites choose among the earlier readers");
-    const names of_evaluation{"data.where", "privacy.epsilon", "privacy.delta",
-                              "secure_aggregation.enabled"};
-    const names of_script_table{"data.kind", "data.label", "data.columns", "data.variables",
-                                "data.where"};
-    const bool is_for_code =
-        path.starts_with("data.")
-            ? plan.has_script() && std::ranges::count(of_script_table, path) > 0
-            : !path.starts_with("program.");
-    const bool applies = plan.kind == "check"        ? path == "data.variables"
-                         : plan.kind == "evaluation" ? std::ranges::count(of_evaluation, path) > 0
-                         : plan.kind == "training"   ? !path.starts_with("program.")
-                         : plan.kind == "client"
-                             ? is_for_code
-                             : plan.kind == "statistics" && (path == "program.noise" ||
-                                                             path == "secure_aggregation.enabled");
-    require(applies, path + ": it does not apply to a run of the kind " + plan.kind);
+    require(applies_to(plan, path),
+            path + ": it does not apply to a run of the kind " + to_string(plan.kind));
   }
   auto options = options_in(swarm_settings(plan, plan.sites));
   if (const auto* table = std::get_if<dataset::csv>(&options.data);
@@ -204,7 +216,7 @@ swarm_options options_of(const run_plan& plan) {
     const auto why = rejection_by([&] { optimizers::cohort::parse(table->where, {}, {}); });
     require(why.empty(), "data.where: " + why);
   }
-  require(plan.kind != "evaluation" || !options.secure_aggregation.enabled ||
+  require(plan.kind != run_kind::evaluation || !options.secure_aggregation.enabled ||
               (plan.minimum == plan.sites.size() && plan.minimum > 1),
           "secure_aggregation.enabled: an evaluation with masks needs two or more sites, and all "
           "of them");

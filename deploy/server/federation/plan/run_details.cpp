@@ -16,6 +16,15 @@ std::string minute_text(wall_time time) {
                          .substr(0, 16);
 }
 
+void known_run::read_estimates(const std::function<std::string(const std::string&)>& piece) try {
+  const auto file = results.files.find("results.json");
+  if (plan.kind != run_kind::statistics || file == results.files.end()) return;
+  require(file->second.size() == 1, "it has more than 4 MiB; fetch the run");
+  estimates = programs::read_results(piece(file->second.front()));
+} catch (const std::exception& error) {
+  estimates.failure = std::string("results.json cannot be shown: ") + error.what();
+}
+
 json known_run::details() const {
   json all{{"id", plan.id},
            {"name", plan.label},
@@ -109,7 +118,7 @@ std::map<std::string, std::string> inputs_of(const known_run& run) {
   std::map<std::string, std::string> all{
       {"project", plan.project},
       {"researcher", plan.researcher},
-      {"kind", plan.kind},
+      {"kind", to_string(plan.kind)},
       {"data.name", plan.dataset},
       {"sites", messages::listed(run.state.value("sites", plan.sites))},
       {"started from", short_id(plan.started_from)}};
@@ -121,6 +130,13 @@ std::map<std::string, std::string> inputs_of(const known_run& run) {
   for (const auto& one : plan.settings.items()) all[one.key()] = text(one.value());
   for (const auto& one : plan.config.items())
     all["config " + one.key()] = actors::as_text(one.value());
+  const auto add_options = [&](const programs::program_results& of, const std::string& prefix) {
+    all[prefix + "program"] = of.program;
+    for (const auto& [name, values] : of.options)
+      all[(prefix + "--").append(name)] = messages::listed(values).substr(0, 1000);
+  };
+  if (run.estimates.analyses.empty()) add_options(run.estimates, "");
+  for (const auto& one : run.estimates.analyses) add_options(one, one.analysis + ": ");
   for (const auto& [path, hashes] : plan.files)
     all["file " + path] =
         short_id(hashes.size() == 1 ? hashes[0] : actors::sha256(actors::as_text(hashes)));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "deploy/server/federation/plan/federation_names.hpp"
+#include "optimizers/programs/statistics/results.hpp"
 
 namespace starling::deploy::federation {
 
@@ -9,7 +10,10 @@ struct known_run {
   json state;  ///< As `GET runs/ID` gives it. Its times and tags are the hub's word.
   run_plan plan;
   checked_results results;
+  programs::program_results estimates{};  ///< Of a statistic, after `read_estimates`.
 
+  /// `piece` returns the content for a hash. What cannot be shown becomes their `failure`.
+  void read_estimates(const std::function<std::string(const std::string&)>& piece);
   /// Its times, settings, tags, figures, and what each site has made it with.
   [[nodiscard]] json details() const;
   /// The mean of the sites' curves, by rows. Without a result, the first site's curve.

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/federation/format/trained_rows.hpp"
+#include "deploy/programs/results/results_report.hpp"
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/page_assets.hpp"
 #include "deploy/report/page/plots.hpp"
@@ -248,8 +249,13 @@ titled_tables comparison_tables(const std::vector<known_run>& runs) {
   const auto needs_label = [&](std::size_t run) {
     return !sites_with_trained_rows(runs[run].results).empty();
   };
-  return {{"Figures", label_trained_rows(figures_table("run", figures), needs_label)},
-          {"What differs", differences}};
+  titled_tables all{{"Figures", label_trained_rows(figures_table("run", figures), needs_label)},
+                    {"What differs", differences}};
+  for (const auto& run : runs) {
+    for (auto& [title, rows] : results_tables(run.estimates))
+      all.emplace_back(short_id(run.plan.id) + ' ' + title, std::move(rows));
+  }
+  return all;
 }
 
 std::string table_html(const std::string& title, const table_rows& rows,
@@ -303,9 +309,12 @@ std::string curves_html(const std::vector<std::pair<std::string, curve_points>>&
 
 std::string run_html(const known_run& run) {
   std::string html;
-  for (const auto& warning : run.results.warnings)
-    html += "<p class=\"detail\">" + page_text(warning) + "</p>";
+  for (const auto* warnings : {&run.results.warnings, &run.estimates.warnings}) {
+    for (const auto& warning : *warnings)
+      html += "<p class=\"detail\">" + page_text(warning) + "</p>";
+  }
   if (!html.empty()) html = figure_block("Warnings", "", "", html, "wide");
+  for (const auto& [title, rows] : results_tables(run.estimates)) html += table_html(title, rows);
   for (const auto& [title, rows] : result_tables(run.results)) html += table_html(title, rows);
   std::vector<std::pair<std::string, curve_points>> curves{
       {run.results.by_site.empty() ? "first site" : "together", run.curve()}};

@@ -25,7 +25,7 @@ table_rows results_table(const checked_results& results);
 /// Tables with their titles. None is empty.
 using titled_tables = std::vector<std::pair<std::string, table_rows>>;
 titled_tables result_tables(const checked_results& results);
-/// The figures of the runs, and what differs between them.
+/// The figures of the runs, what differs between them, and then the estimates of statistics.
 titled_tables comparison_tables(const std::vector<known_run>& runs);
 
 std::string page_text(const std::string& text);

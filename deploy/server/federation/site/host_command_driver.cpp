@@ -31,9 +31,19 @@ void use_ledger(const run_task& task, const swarm_options& options, json& settin
   actors::ledger_file ledger(ledger_of(
       task.self, task.plan.dataset + (options.privacy.protects_members() ? ".members" : "")));
   if (!options.privacy.protects_members()) actors::recognise_data(ledger.path(), task.data.path);
-  const auto limited = ledger.set_limit(optimizers::privacy_budget{
-      task.data.epsilon > 0 ? task.data.epsilon : 1e6, task.rules.delta});
-  if (!limited) throw std::runtime_error(limited.error().message);
+  const auto limit_to = [&](double epsilon) {
+    const auto limited =
+        ledger.set_limit(optimizers::privacy_budget{epsilon > 0 ? epsilon : 1e6, task.rules.delta});
+    if (!limited) throw std::runtime_error(limited.error().message);
+  };
+  if (!fs::exists(ledger.path()) || options.privacy.protects_members()) limit_to(task.data.epsilon);
+  if (!options.privacy.protects_members()) {
+    // Now that this ledger exists, other data sets with these rows continue it.
+    for (const auto& [name, data] : task.file.datasets) {
+      if (data.epsilon > 0) actors::recognise_data(ledger_of(task.self, name), data.path);
+    }
+    limit_to(budget_of(task.self, task.file, task.plan.dataset));
+  }
   if (options.privacy.protects_members())
     std::ignore = ledger.set_unit(optimizers::ledger_unit::member);
   settings["privacy.ledger"] = ledger.path().string();
@@ -88,7 +98,7 @@ void write_swarm_file(const run_task& task) {
   for (std::size_t i = 0; i < task.sites.size(); ++i) {
     auto& host = settings["hosts.list"][i];
     host["address"] = task.addresses.at(i);
-    if (plan.kind == "training" && task.sites[i] == task.self.name)
+    if (plan.kind == run_kind::training && task.sites[i] == task.self.name)
       host["columns"] = task.data.factors;
   }
   if (!plan.has_code()) settings.update(task.data.format);
@@ -98,7 +108,8 @@ void write_swarm_file(const run_task& task) {
   if (plan.has_script()) place_script(task, settings);
   const auto options = options_in(settings);
   if (options.checkpoint.every > 0) settings["checkpoint.path"] = "checkpoint";
-  if (plan.kind != "flower") use_compliance(task.file.compliance, settings);  // it has no report
+  if (plan.kind != run_kind::flower)
+    use_compliance(task.file.compliance, settings);  // it has no report
   if (options.checkpoint.every > 0 && options.privacy.protects_members() &&
       !task.file.compliance.encrypt) {
     const auto key = task.folder() / "checkpoint.key";
@@ -107,7 +118,7 @@ void write_swarm_file(const run_task& task) {
     settings["checkpoint.key"] = key.string();
   }
   if (options.privacy.enabled()) use_ledger(task, options, settings);
-  if (plan.kind == "statistics") approve_program(task, settings);
+  if (plan.kind == run_kind::statistics) approve_program(task, settings);
   write_file(task.folder() / "swarm.yaml", settings.dump(2));
 }
 
@@ -163,8 +174,8 @@ names evaluation_words(const run_task& task) {
 /// Paths are relative to the run's folder `out`.
 names host_words(const run_task& task) {
   const auto& data = task.data;
-  if (task.plan.kind == "check") return check_words(task);
-  if (task.plan.kind == "evaluation") return evaluation_words(task);
+  if (task.plan.kind == run_kind::check) return check_words(task);
+  if (task.plan.kind == run_kind::evaluation) return evaluation_words(task);
   write_swarm_file(task);
   const std::string key = task.self.folder / "member.key";
   // Unless the plan asks for each checkpoint, the disk does not set the pace.
@@ -216,6 +227,18 @@ names host_words(const run_task& task) {
 
 fs::path ledger_of(const member& self, const std::string& dataset) {
   return self.folder / "ledgers" / (dataset + ".ledger");
+}
+
+double budget_of(const member& self, const site_file& file, const std::string& dataset) {
+  double lowest = 0;
+  for (const auto& [name, data] : file.datasets) {
+    std::error_code missing;
+    const bool shares_ledger =
+        name == dataset || fs::equivalent(ledger_of(self, name), ledger_of(self, dataset), missing);
+    if (shares_ledger && data.epsilon > 0 && (lowest == 0 || data.epsilon < lowest))
+      lowest = data.epsilon;
+  }
+  return lowest;
 }
 
 names prepare_host(const run_task& task) {

@@ -37,7 +37,8 @@ bool draws_same_split(const earlier_result& earlier, const run_plan& plan, const
 }  // namespace
 
 submitted_notes notes_of_plan(const fs::path& runs, const run_plan& plan) {
-  if (plan.files.empty() || (plan.kind != "training" && plan.kind != "evaluation")) return {};
+  if (plan.files.empty() || (plan.kind != run_kind::training && plan.kind != run_kind::evaluation))
+    return {};
   return notes_of_model(runs / plan.id / "files" / plan.files.begin()->first);
 }
 
@@ -54,7 +55,7 @@ std::optional<earlier_result> training_of_model(const fs::path& runs, const run_
     return std::nullopt;
   earlier_result found{run_plan::read(read_json(runs / id / "run.json").at("plan")),
                        verified_json("site result 1", read_json(runs / id / "result.json"))};
-  if (found.plan.kind != "training" ||
+  if (found.plan.kind != run_kind::training ||
       found.result.files[model_files.front()] != plan.files.begin()->second)
     return std::nullopt;
   return found;
@@ -62,8 +63,8 @@ std::optional<earlier_result> training_of_model(const fs::path& runs, const run_
 
 std::vector<attribution> warnings_on_model(const run_task& task, const std::string& digest) {
   const auto& plan = task.plan;
-  const bool evaluates = plan.kind == "evaluation";
-  if (!evaluates && (plan.kind != "training" || plan.files.empty())) return {};
+  const bool evaluates = plan.kind == run_kind::evaluation;
+  if (!evaluates && (plan.kind != run_kind::training || plan.files.empty())) return {};
   const auto runs = task.folder().parent_path();
   const auto earlier = training_of_model(runs, plan);
   if (!earlier) return {evaluates ? unknown_model() : attribution{run_cause::held_out_reused}};

@@ -9,11 +9,10 @@ namespace starling::deploy::federation {
 
 namespace {
 
-constexpr std::array<std::pair<const char*, std::string_view>, 4> places_of_run{
-    {{"runs", ""}, {"denied", ""}, {"decisions", ""}, {"approved", "run-"}}};
+constexpr std::array places_of_run{"runs", "decisions"};
 
-std::vector<json> imported_entries(const member& self, const std::string& id,
-                                   const fs::path& file) {
+std::vector<json> imported_entries(const member& self, const std::string& id, const fs::path& file,
+                                   const site_decisions& decisions) {
   std::vector<json> entries;
   const auto started = read_json(self.folder / "runs" / id / "run.json");
   const auto result = read_json(self.folder / "runs" / id / "result.json");
@@ -22,13 +21,12 @@ std::vector<json> imported_entries(const member& self, const std::string& id,
   if (!result.empty())
     entries.push_back(record_entry("release", id, plan.project,
                                    {{"result", verified_json("site result 1", result)}}));
-  const bool is_denied = fs::exists(self.folder / "denied" / id);
-  entries.push_back(
-      record_entry("state", id, plan.project,
-                   {{"state", !result.empty() ? site_state::finished
-                              : is_denied     ? site_state::denied
-                                              : site_state::stopped},
-                    {"reason", is_denied ? read_file(self.folder / "denied" / id) : ""}}));
+  const bool is_denied = decisions.denied.contains(id);
+  entries.push_back(record_entry("state", id, plan.project,
+                                 {{"state", !result.empty() ? site_state::finished
+                                            : is_denied     ? site_state::denied
+                                                            : site_state::stopped},
+                                  {"reason", is_denied ? decisions.denied.at(id) : ""}}));
   for (auto& entry : entries)
     entry["imported"] =
         std::chrono::file_clock::to_sys(fs::last_write_time(file)).time_since_epoch() /
@@ -44,7 +42,7 @@ void record_and_erase(const member& self, site_record& record, const site_histor
   if (!entries.empty()) record.append(entries);
   for (const auto& id : ids) {
     try {
-      erase_run(self, id);
+      erase_run(self, history.decisions(), id);
     } catch (const fs::filesystem_error&) {
       if (history.of(id).has_ended())
         throw;  // otherwise the site erases it once its host has stopped
@@ -57,37 +55,52 @@ void record_and_erase(const member& self, site_record& record, const site_histor
 site_history read_history(const member& self, site_record& record, bool dry_run) {
   // Listed first, because a served site records a run before it makes its files.
   std::map<std::string, fs::path> present;
-  for (const auto& [folder, prefix] : places_of_run) {
+  for (const auto* folder : {"runs", "decisions", "denied"}) {
     for (const auto& name : names_in(self.folder / folder)) {
-      if (name.starts_with(prefix) && name.size() == prefix.size() + 40)
-        present.emplace(name.substr(prefix.size()), self.folder / folder / name);
+      if (messages::is_lowercase_hex(name, 40)) present.emplace(name, self.folder / folder / name);
     }
   }
-  site_history history;
-  record.follow([&](const json& entry) { history.add(entry, time_of(entry)); });
+  record.follow();
+  auto history = record.history();
+  const auto decisions = record.decisions();
   std::vector<json> entries;
   for (const auto& [id, file] : present) {
-    if (history.of(id).deleted && !dry_run) erase_run(self, id);
+    if (history.of(id).deleted && !dry_run) erase_run(self, decisions, id);
     if (history.of(id).id.empty())
-      std::ranges::move(imported_entries(self, id, file), std::back_inserter(entries));
+      std::ranges::move(imported_entries(self, id, file, decisions), std::back_inserter(entries));
   }
   std::ranges::stable_sort(entries, {},
                            [](const json& one) { return one.at("imported").get<wall_time>(); });
-  for (const auto& entry : entries) history.add(entry, 0);
-  if (!dry_run) record.append(entries);
-  return history;
+  if (dry_run) {
+    for (const auto& entry : entries) history.add(entry, 0);
+    return history;
+  }
+  record.append(entries);
+  return record.history();
 }
 
-void erase_run(const member& self, const std::string& id) {
+void erase_run(const member& self, const site_decisions& decisions, const std::string& id) {
   STARLING_ASSERT(messages::is_lowercase_hex(id, 40),
                   "a path is about to be erased that is no run's");
-  end_sandboxes(self.folder / "runs" / id);
-  for (const auto& code : code_approvals(self)) {  // nobody could read any more what was approved
-    if (code.run == id)
-      revoke_code(self, code, {"the site", "", "its files are deleted with run " + short_id(id)});
+  const auto files = self.folder / "runs" / id / "files";
+  end_sandboxes(files.parent_path());
+  for (const auto& code : code_approvals(decisions)) {
+    if (code.run != id || fs::exists(self.folder / "code" / code.hash)) continue;
+    remove_tree((files / start_model_file).parent_path());
+    make_folder(self.folder / "code");
+    std::error_code moved_already;  // by the site, or by a command
+    fs::rename(files, self.folder / "code" / code.hash, moved_already);
   }
-  for (const auto& [folder, prefix] : places_of_run)
-    remove_tree(self.folder / folder / (std::string(prefix) + id));
+  for (const auto* folder : places_of_run) remove_tree(self.folder / folder / id);
+}
+
+void erase_unapproved_code(const member& self, const site_decisions& decisions) {
+  const auto approved = code_approvals(decisions);
+  for (const auto& hash : names_in(self.folder / "code")) {
+    if (messages::is_lowercase_hex(hash, 64) &&
+        std::ranges::count(approved, hash, &code_approval::hash) == 0)
+      remove_tree(self.folder / "code" / hash);
+  }
 }
 
 names delete_runs(const member& self, const names& runs, const std::string& project_name,

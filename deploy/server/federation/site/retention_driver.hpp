@@ -9,8 +9,11 @@ namespace starling::deploy::federation {
 /// and erases what a crash has left of deleted ones.
 site_history read_history(const member& self, site_record& record, bool dry_run = false);
 
-/// Removes all that the folder has of a run, apart from the ledgers and the record.
-void erase_run(const member& self, const std::string& id);
+/// Removes all that the folder has of a run, apart from the ledgers and the record. Code that was
+/// approved with it moves to `code/HASH`.
+void erase_run(const member& self, const site_decisions& decisions, const std::string& id);
+/// Removes from `code` what is no longer approved.
+void erase_unapproved_code(const member& self, const site_decisions& decisions);
 
 // These work whether or not the site is served, and return the runs' ids.
 

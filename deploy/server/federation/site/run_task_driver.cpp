@@ -14,7 +14,6 @@
 #include "deploy/server/federation/site/sandbox_driver.hpp"
 #include "deploy/server/federation/site/site_data_driver.hpp"
 #include "deploy/server/federation/site/working_folder_driver.hpp"
-#include "optimizers/programs/statistics/stored_factors.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy::federation {
@@ -62,7 +61,7 @@ actors::federation::run_observer earlier_events(const run_files& files) {
 std::vector<attribution> note_provenance(const run_task& task) {
   const auto file = task.folder() / "provenance.json";
   const auto before = read_json(file).get<site_provenance>();
-  const auto digest = task.plan.kind == "check" ? "" : data_digest(task.self, task.data);
+  const auto digest = task.plan.kind == run_kind::check ? "" : data_digest(task.self, task.data);
   json provenance = site_provenance{STARLING_VERSION, digest, task.data.version,
                                     before.began > 0 ? before.began : wall_now()};
   // A run that has had two mappings keeps neither.
@@ -103,11 +102,23 @@ json run_figures(const run_files& files) {
   return json::parse(files.read("report/run.json"), without_rounds);
 }
 
-host_report report_in(const run_files& files, const std::string& kind) {
-  auto report = kind == "evaluation"
-                    ? host_report::read(parse_object(files.read("evaluation.json")))
-                : kind == "training" || kind == "client" ? host_report::read(run_figures(files))
-                                                         : host_report();
+host_report figures_in(const run_files& files, run_kind kind) {
+  switch (kind) {
+    case run_kind::training:
+    case run_kind::client:
+      return host_report::read(run_figures(files));
+    case run_kind::evaluation:
+      return host_report::read(parse_object(files.read("evaluation.json")));
+    case run_kind::statistics:
+    case run_kind::check:
+    case run_kind::flower:
+      break;
+  }
+  return {};
+}
+
+host_report report_in(const run_files& files, run_kind kind) {
+  auto report = figures_in(files, kind);
   report.provenance = read_json(files.folder / "provenance.json");
   report.provenance.ended = wall_now();
   return report;
@@ -180,8 +191,7 @@ bool has_finished_report(const run_files& files) {
                              [&](auto reason) { return to_string(reason) == stopped_by; });
 }
 
-site_events::host_ended read_finished_host(const run_files& files, const std::string& kind,
-                                           task_id task) {
+site_events::host_ended read_finished_host(const run_files& files, run_kind kind, task_id task) {
   return {std::move(task), earlier_events(files), report_in(files, kind)};
 }
 
@@ -200,19 +210,15 @@ json store_result(const member& self, const run_files& files, site_record& recor
   const bool is_first = result.sites.front() == self.name;
   if (may_leave(release::model, terms)) {
     const auto model = files.read("report/model.safetensors");
-    release_file("model.safetensors", terms.kind == "training" ? release_model(model) : model);
+    release_file("model.safetensors",
+                 terms.kind == run_kind::training ? release_model(model) : model);
     for (const auto* name : std::span(actors::federation::model_files).subspan(1)) {
-      if (terms.kind == "client" && fs::exists(folder / "report" / name))
+      if (terms.kind == run_kind::client && fs::exists(folder / "report" / name))
         release_file(name, files.read(std::string("report/") + name));
     }
   } else if (is_first && may_leave(release::tables, terms)) {
-    auto tables = programs::read_results(files.read("report/results.json"));
-    // The first site knows only its own factors. Each site signs them with its result.
-    const auto is_factors = [](const auto& one) {
-      return one.name == programs::unit_factors_table;
-    };
-    std::erase_if(tables.tables, is_factors);
-    for (auto& analysis : tables.analyses) std::erase_if(analysis.tables, is_factors);
+    const auto tables =
+        release_tables(programs::read_results(files.read("report/results.json")), terms);
     for (const auto& [name, content] : results_files(tables)) release_file(name, content);
   } else if (is_first && may_leave(release::files, terms)) {
     for (const auto& file : files_in(folder / "out"))

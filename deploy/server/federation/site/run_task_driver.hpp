@@ -30,6 +30,8 @@ struct run_task {
 inline constexpr const char* checked_variables_file = "variables.yaml";
 
 fs::path ledger_of(const member& self, const std::string& dataset);
+/// The lowest epsilon of the data sets that share its ledger; 0 if none has one.
+double budget_of(const member& self, const site_file& file, const std::string& dataset);
 
 /// Writes the run's swarm file, and returns the command of its host.
 names prepare_host(const run_task& task);
@@ -42,8 +44,7 @@ site_events::host_ended run_host(const run_task& task, const run_files& files,
 
 /// Whether a training's host has written all of the report of a run that succeeded.
 bool has_finished_report(const run_files& files);
-site_events::host_ended read_finished_host(const run_files& files, const std::string& kind,
-                                           task_id task);
+site_events::host_ended read_finished_host(const run_files& files, run_kind kind, task_id task);
 /// Puts the files that may leave into the folder `release`, records that, and returns the signed
 /// result.
 json store_result(const member& self, const run_files& files, site_record& record,

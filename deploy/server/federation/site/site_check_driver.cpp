@@ -57,24 +57,52 @@ site_finding connection_finding(const member& self, const std::exception& error)
                                             self.url + ", or set https_proxy"};
 }
 
-void check_hub(const member& self, check_list& list) {
+/// Returns the head of the site's record that the hub has; null if it has none, or does not answer.
+json check_hub(const member& self, check_list& list) {
   std::int64_t offset = 0;
   try {
     const auto time = hub_client(self).ask("GET", "time").at("milliseconds").get<std::int64_t>();
     offset = milliseconds_since_1970() / 1000 - time / 1000;
     list.findings.push_back({"connection", self.url + " answers"});
   } catch (const std::exception& error) {
-    return list.findings.push_back(connection_finding(self, error));
+    list.findings.push_back(connection_finding(self, error));
+    return nullptr;
   }
   list.findings.push_back({"certificate", "the hub's is valid"});
   list.findings.push_back(
       {"clock", std::to_string(offset) + " s from the hub's",
        std::abs(offset) < 30 ? "" : "synchronise both clocks, for example with NTP"});
+  json signed_head;
   list.add("membership", "ask the federation's authority to admit this site, or for a new ticket",
            [&] {
-             const auto members =
-                 roster::read(hub_client(self).ask("GET", "sites").at("roster"), self.authority);
+             const auto known = hub_client(self).ask("GET", "sites");
+             const auto members = roster::read(known.at("roster"), self.authority);
+             for (const auto& site : known.at("sites")) {
+               if (site.at("name") == self.name) signed_head = site.value("record_head", json());
+             }
              return self.name + " is in roster " + std::to_string(members.version);
+           });
+  return signed_head;
+}
+
+void check_record(const member& self, const json& signed_head, check_list& list) {
+  site_record record(self);
+  const bool is_intact =
+      list.add("record", "restore the folder `record`, or move it away to begin a new one", [&] {
+        auto found = fs::exists(self.folder / "record")
+                         ? verify_record(self.folder, "", {}).at("records").dump() + " entries"
+                         : "not begun";
+        record.follow();
+        return found;
+      });
+  if (!is_intact) return;
+  list.add("decisions",
+           "restore a newer backup, or serve the site and then run `starling site reconcile`", [&] {
+             require(!record.decisions().has_gap && record.gap_entry(signed_head).is_null(),
+                     "the record lacks some that this site has signed, as after a restore");
+             return signed_head.is_null()
+                        ? "not compared, because the hub has no head of the record"
+                        : "the record has all that the hub knows of";
            });
 }
 
@@ -236,7 +264,7 @@ void check_variables(const std::string& name, const site_dataset& data,
 
 std::vector<site_finding> check_site(const member& self, const std::string& study) {
   check_list list;
-  check_hub(self, list);
+  const auto signed_head = check_hub(self, list);
   site_file file;
   list.add("policy", "edit " + (self.folder / "site.yaml").string(), [&] {
     file = read_site_file(self);
@@ -267,11 +295,7 @@ std::vector<site_finding> check_site(const member& self, const std::string& stud
     }
     return "readable";
   });
-  list.add("record", "restore the folder `record`, or move it away to begin a new one", [&] {
-    return fs::exists(self.folder / "record")
-               ? verify_record(self.folder, "", {}).at("records").dump() + " entries"
-               : "not begun";
-  });
+  check_record(self, signed_head, list);
   if (file.allows_code()) check_code(self, file, list);
   if (!file.policy.models.empty()) {
     list.add("models", "correct policy.models", [&] {

@@ -23,7 +23,7 @@ namespace starling::deploy::federation {
 site::site(member self, log_function log)
     : self_(std::move(self)),
       log_(std::move(log)),
-      record_(self_),
+      record_(self_, site_record::user::server),
       watch_(self_, log_),
       view_(site_offer()),
       known_(watch_.view(self_.stored_roster())),
@@ -42,8 +42,9 @@ site::site(member self, log_function log)
   view_.update({{"name", self_.name}, {"connected", false}, {"runs", json::array()}});
   if (const auto& address = known_->file.direct; !address.empty())
     direct_.emplace(address, actors::peer_listen_options(), acceptor_.callback(), link_path);
-  service_.emplace(read_site_folder(self_, known_->file, record_), sessions_,
-                   static_cast<site_environment&>(*this));
+  auto stored = read_site_folder(self_, known_->file, record_);
+  watch_.accept_members(stored.history.decisions());
+  service_.emplace(std::move(stored), sessions_, static_cast<site_environment&>(*this));
 }
 
 site::~site() {
@@ -59,6 +60,13 @@ site::~site() {
 json site::view() {
   const std::scoped_lock lock(mutex_);
   return view_;
+}
+
+site_decisions site::decisions() try {
+  record_.follow();
+  return record_.decisions();
+} catch (const std::runtime_error&) {
+  return record_.decisions();
 }
 
 void site::show(json view) {
@@ -142,10 +150,16 @@ run_files site::files_of(const std::string& run) {
   return {self_.folder / "runs" / run, cipher_};
 }
 
-std::optional<folder_state> site::changed_folder(const roster& members, bool at_once) {
+std::optional<site_events::record_grown> site::changed_record() {
   unconfirmed_ = confirmation_requests(self_.folder);
   write_record();
-  auto state = watch_.changed(members, at_once, record_.deleted_by_others(), record_problem_);
+  auto grown = record_.news();
+  if (grown && !grown->entries.empty()) watch_.accept_members(record_.decisions());
+  return grown;
+}
+
+std::optional<folder_state> site::changed_folder(const roster& members, bool at_once) {
+  auto state = watch_.changed(members, at_once, record_problem_);
   auto known = watch_.view(members);
   const std::scoped_lock lock(mutex_);
   cipher_ = watch_.cipher();
@@ -154,7 +168,7 @@ std::optional<folder_state> site::changed_folder(const roster& members, bool at_
 }
 
 void site::confirm_folder() {
-  if (watch_.knows_decisions()) confirm(unconfirmed_);
+  if (record_problem_.empty()) confirm(unconfirmed_);
 }
 
 std::shared_ptr<site::hosted_run> site::hosted(const std::string& run) {
@@ -199,7 +213,8 @@ std::optional<site_event> site::carry_out(const site_effect& effect, const roste
     } else if (const auto* line = std::get_if<site_effects::log>(&effect)) {
       log_(line->run, line->round, log_prefix(line->severity) + line->text);
     } else if (const auto* deleted = std::get_if<site_effects::erase_run>(&effect)) {
-      erase_run(self_, deleted->run);
+      erase_run(self_, record_.decisions(), deleted->run);
+      if (is_recorded) return site_events::run_erased{deleted->run};
     } else if (const auto* stop = std::get_if<site_effects::stop_host>(&effect)) {
       if (const auto run = hosted(stop->task.run)) run->stop = true;
     } else if (const auto* link = std::get_if<site_effects::answer_link>(&effect)) {
@@ -247,7 +262,7 @@ site_events::reviewed site::review(const site_effects::review& asked) {
   const auto folder = self_.folder / "runs" / plan.id;
   const auto fetch_files = [&] {
     if (!plan.files.empty()) hub_client(self_).download(plan.files, folder / "files");
-    return plan.files.empty() || plan.has_code() || plan.kind == "training"
+    return plan.files.empty() || plan.has_code() || plan.kind == run_kind::training
                ? ""
                : read_file(folder / "files" / plan.files.begin()->first);
   };

@@ -23,6 +23,8 @@ class site final : site_environment {
 
   /// Its offer and its latest runs. Any thread may call this.
   json view();
+  /// Likewise. While the record cannot be read, they are the last that are known.
+  site_decisions decisions();
 
  private:
   struct hosted_run {
@@ -33,6 +35,7 @@ class site final : site_environment {
     std::atomic<messages::time_point> links_needed_until = messages::time_point::max();
   };
 
+  std::optional<site_events::record_grown> changed_record() override;
   std::optional<folder_state> changed_folder(const roster& members, bool at_once) override;
   std::optional<site_event> carry_out(const site_effect& effect, const roster& members) override;
   void show(json view) override;

@@ -5,7 +5,6 @@
 #include "deploy/server/federation/site/run_task_driver.hpp"
 #include "deploy/server/federation/site/site_data_driver.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
-#include "optimizers/core/data/whole_file.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy::federation {
@@ -39,9 +38,6 @@ folder_watch::folder_watch(member self, log_function log)
       pins_(read_json(self_.folder / "pins.json")) {
   for (const auto& entry : file_.datasets)
     state_.ledgers[entry.first] = read_ledger(self_, entry.first, file_.policy.delta);
-  scope_code_approvals(self_);
-  read_decisions();
-  if (!decisions_problem_.empty()) throw std::runtime_error(decisions_problem_);
 }
 
 void folder_watch::read_policy() try {
@@ -97,28 +93,11 @@ void folder_watch::read_catalogue() {
   catalogue_stamp_ = stamp;
 }
 
-void folder_watch::read_decisions() try {
-  std::error_code missing;
-  const auto changed = std::max(fs::last_write_time(self_.folder / "approved", missing),
-                                fs::last_write_time(self_.folder / "denied", missing));
-  // The times of files are coarse, so a folder that has just changed is read again.
-  const auto now = fs::file_time_type::clock::now();
-  if (changed < decisions_read_ && decisions_read_ < now) return;
-  decisions_read_ = now - std::chrono::seconds(2);
-  const auto denied = names_in(self_.folder / "denied");
-  state_.denied.clear();
-  for (const auto& id : denied) {
-    const auto reason = optimizers::read_whole(self_.folder / "denied" / id);
-    state_.denied[id] = reason ? *reason : "";
+void folder_watch::accept_members(const site_decisions& decisions) {
+  for (const auto& one : decisions.approved) {
+    if (one.first.starts_with("member-") && approved_members_.insert(one.first).second)
+      view_.reset();
   }
-  if (auto approved = names_in(self_.folder / "approved"); approved != state_.approved) {
-    state_.approved = std::move(approved);
-    view_.reset();
-  }
-  decisions_problem_.clear();
-} catch (const std::runtime_error& error) {  // the decisions that are known stay in force
-  decisions_read_ = fs::file_time_type::min();
-  decisions_problem_ = error.what();
 }
 
 void folder_watch::read_ledgers(bool at_once) try {
@@ -127,6 +106,7 @@ void folder_watch::read_ledgers(bool at_once) try {
   for (const auto& entry : file_.datasets) {
     auto& known = state_.ledgers[entry.first];
     known = read_ledger(self_, entry.first, file_.policy.delta, known);
+    state_.budgets[entry.first] = budget_of(self_, file_, entry.first);
   }
   ledger_problem_.clear();
   // The accountant takes at most a twentieth of the time.
@@ -137,15 +117,11 @@ void folder_watch::read_ledgers(bool at_once) try {
 }
 
 std::optional<folder_state> folder_watch::changed(const roster& members, bool at_once,
-                                                  std::set<std::string> deleted,
                                                   const std::string& record_problem) {
   read_policy();
   read_catalogue();
-  state_.deleted = std::move(deleted);
-  read_decisions();
   read_ledgers(at_once);
   state_.problem = policy_problem_.empty() ? ledger_problem_ : policy_problem_;
-  if (state_.problem.empty()) state_.problem = decisions_problem_;
   if (state_.problem.empty()) state_.problem = record_problem;
   state_.missing_files.clear();
   for (const auto& [name, data] : file_.datasets) {
@@ -162,7 +138,7 @@ std::shared_ptr<const site_view> folder_watch::view(const roster& members) {
   auto pins = pins_;
   for (const auto& [name, entry] : members.members) {
     if (file_.policy.automatic_members || name == self_.name) pins.emplace(name, entry.peer);
-    if (state_.approved.contains("member-" + name + '-' + entry.peer)) pins[name] = entry.peer;
+    if (approved_members_.contains("member-" + name + '-' + entry.peer)) pins[name] = entry.peer;
   }
   try {
     if (pins != pins_) write_file(self_.folder / "pins.json", as_text(pins));

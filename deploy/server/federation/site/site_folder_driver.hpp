@@ -16,23 +16,21 @@ site_folder read_site_folder(const member& self, const site_file& file, site_rec
 /// Notices what the steward and the hosts change in a site's folder. For one thread.
 class folder_watch {
  public:
-  /// Throws if site.yaml or a ledger is invalid, or the steward's decisions cannot be read.
+  /// Throws if site.yaml or a ledger is invalid.
   folder_watch(member self, log_function log);
 
   /// See `site_environment::changed_folder`.
   std::optional<folder_state> changed(const roster& members, bool at_once,
-                                      std::set<std::string> deleted,
                                       const std::string& record_problem);
   /// For the files of runs; null: they stay readable.
   [[nodiscard]] const run_key& cipher() const { return cipher_; }
   /// For reviews and hosts. It stores the keys that it has newly accepted.
   std::shared_ptr<const site_view> view(const roster& members);
-  /// False while the approvals and denials cannot be read.
-  [[nodiscard]] bool knows_decisions() const { return decisions_problem_.empty(); }
+  /// Takes the keys of the members that the steward has approved.
+  void accept_members(const site_decisions& decisions);
 
  private:
   void read_policy();
-  void read_decisions();
   void read_catalogue();
   void read_ledgers(bool at_once);
 
@@ -49,8 +47,7 @@ class folder_watch {
   std::optional<folder_state> reported_;
   std::string policy_problem_;
   std::string ledger_problem_;
-  std::string decisions_problem_;
-  fs::file_time_type decisions_read_ = fs::file_time_type::min();
+  std::set<std::string> approved_members_;
   messages::time_point ledgers_due_;
 };
 

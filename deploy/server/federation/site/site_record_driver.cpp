@@ -8,7 +8,10 @@
 #include "actors/audit/log_check.hpp"
 #include "actors/system/durable_write_driver.hpp"
 #include "actors/system/file_lock_driver.hpp"
+#include "deploy/server/federation/client/confirmation_driver.hpp"
 #include "deploy/server/federation/client/fetched_run_driver.hpp"
+#include "deploy/server/federation/site/loose_decisions_driver.hpp"
+#include "messages/assertion.hpp"
 #include "messages/security/stream/fresh_key_driver.hpp"
 #include "messages/text/base64.hpp"
 #include "optimizers/core/data/whole_file.hpp"
@@ -16,8 +19,6 @@
 namespace starling::deploy::federation {
 
 namespace {
-
-constexpr int record_version = 1;
 
 void require_record(bool holds, const fs::path& record, const std::string& otherwise) {
   if (!holds) {
@@ -69,47 +70,76 @@ actors::witness_view heads_of_result(const std::string& folder,
 
 }  // namespace
 
+json site_record::state::add(const std::string& line) {
+  news.leaves.push_back(messages::leaf_hash(messages::text_bytes(line)));
+  tree.append(news.leaves.back());
+  bytes += line.size() + 1;
+  auto entry = parse_object(line);
+  require(entry.value("version", 0) <= site_record_version, "a later release has written it");
+  history.add(entry, time_of(entry));
+  if (is_decision(entry)) news.decided = tree.size();
+  return entry;
+}
+
 void site_record::read_new_entries(const reader& on_entry) {
   const auto record = self_.folder / "record";
-  if (bytes_ == 0 && size_of_log(record) == 0 && !fs::exists(record / actors::tree_heads_file))
+  if (known_.bytes == 0 && size_of_log(record) == 0 &&
+      !fs::exists(record / actors::tree_heads_file))
     return;
   const auto heads = heads_in(record);
   require_record(heads && heads->own.key == self_.key->signing().public_key(), record,
                  "it has no head that this site has signed");
   const auto& head = heads->own.note.head;
-  auto tree = tree_;
-  auto bytes = bytes_;
-  auto deleted = deleted_;
+  if (known_.tree.head() == head && size_of_log(record) >= known_.bytes) return;
+  auto next = known_;
   std::ifstream in(record / actors::audit_log_file, std::ios::binary);
-  in.seekg(static_cast<std::streamoff>(bytes));
-  for (std::string line; tree.size() < head.size && std::getline(in, line);
-       bytes += line.size() + 1) {
-    tree.append(messages::leaf_hash(messages::text_bytes(line)));
+  in.seekg(static_cast<std::streamoff>(next.bytes));
+  for (std::string line; next.tree.size() < head.size && std::getline(in, line);) {
     const auto why = rejection_by([&] {
-      const auto entry = parse_object(line);
-      require(entry.value("version", 0) <= record_version, "a later release has written it");
+      auto entry = next.add(line);
       if (on_entry) on_entry(entry);
-      if (!on_entry && entry.at("type") == "deletion") deleted.insert(entry.value("run", ""));
+      if (has_core_) next.news.entries.push_back(std::move(entry));
     });
-    require_record(why.empty(), record, "line " + std::to_string(tree.size()) + ": " + why);
+    require_record(why.empty(), record, "line " + std::to_string(next.tree.size()) + ": " + why);
   }
-  require_record(tree.head() == head && size_of_log(record) >= bytes, record,
+  require_record(next.tree.head() == head && size_of_log(record) >= next.bytes, record,
                  "an entry has been changed or removed");
-  tree_ = std::move(tree);
-  bytes_ = bytes;
-  deleted_ = std::move(deleted);
+  known_ = std::move(next);
 }
 
 void site_record::follow(const reader& on_entry) {
   const std::scoped_lock lock(mutex_);
-  if (bytes_ > 0 && size_of_log(self_.folder / "record") == bytes_) return;
+  if (known_.bytes > 0 && size_of_log(self_.folder / "record") == known_.bytes) return;
   const auto held = lock_record(self_.folder / "record", LOCK_SH);
   read_new_entries(on_entry);
 }
 
-std::set<std::string> site_record::deleted_by_others() {
+site_history site_record::history() {
   const std::scoped_lock lock(mutex_);
-  return deleted_;
+  has_core_ = user_ == user::server;
+  known_.news.entries.clear();
+  return known_.history;
+}
+
+site_decisions site_record::decisions() {
+  const std::scoped_lock lock(mutex_);
+  auto found = known_.history.decisions();
+  if (found.version < site_record_version) found.add(migration_entry(self_), 0);
+  return found;
+}
+
+std::optional<site_events::record_grown> site_record::news() {
+  const std::scoped_lock lock(mutex_);
+  if (known_.news.leaves.empty()) return std::nullopt;
+  return std::exchange(known_.news, {{}, known_.news.decided, {}});
+}
+
+json site_record::gap_entry(const json& signed_head) {
+  const std::scoped_lock lock(mutex_);
+  STARLING_ASSERT(user_ == user::command, "a server's core has taken the leaves");
+  messages::merkle_tree tree;
+  for (const auto& leaf : known_.news.leaves) tree.append(leaf);
+  return known_.history.gap_entry(signed_head, tree, *self_.key);
 }
 
 std::string site_record::sign(const messages::merkle_frontier& tree) const {
@@ -121,6 +151,40 @@ std::string site_record::sign(const messages::merkle_frontier& tree) const {
   return to_text(note);
 }
 
+std::vector<json> site_record::prepare_to_append() {
+  const auto record = self_.folder / "record";
+  const auto file = record / actors::audit_log_file;
+  const bool is_new = known_.tree.size() == 0;
+  std::vector<json> entries;
+  if (is_new)
+    entries.push_back({{"type", "opened"},
+                       {"version", site_record_version},
+                       {"site", self_.name},
+                       {"federation", self_.authority}});
+  if (known_.history.decisions().version < site_record_version) {
+    // Such a server would take the loss of its files for the end of every denial.
+    if (user_ == user::command && has_server(self_.folder))
+      throw std::runtime_error(
+          "an earlier release serves this site; restart it with this one first");
+    auto entry = migration_entry(self_);
+    if (!is_new || !entry.at("approved").empty() || !entry.at("denied").empty() ||
+        !entry.at("stewards").empty())
+      entries.push_back(std::move(entry));
+  }
+  if (is_new) {
+    sign(known_.tree);
+    if (!fs::exists(file)) write_file(file, "");
+  }
+  // Lines after the signed head are from a crash or a forger, and must never be signed.
+  if (size_of_log(record) > known_.bytes) {
+    const auto name = "unsigned-" + std::to_string(wall_now()) + ".jsonl";
+    write_file(record / name, optimizers::read_part(file, known_.bytes, UINTMAX_MAX).value());
+    fs::resize_file(file, known_.bytes);
+    entries.push_back({{"type", "unsigned"}, {"file", name}});
+  }
+  return entries;
+}
+
 std::string site_record::append(const std::vector<json>& entries) {
   const std::scoped_lock lock(mutex_);
   const auto record = self_.folder / "record";
@@ -128,43 +192,37 @@ std::string site_record::append(const std::vector<json>& entries) {
   make_folder(record);
   const auto held = lock_record(record, LOCK_EX);
   read_new_entries({});
-  auto tree = tree_;
-  std::string lines;
-  const auto add = [&](json entry) {
+  const bool migrates = known_.history.decisions().version < site_record_version;
+  auto all = prepare_to_append();
+  all.insert(all.end(), entries.begin(), entries.end());
+  auto tree = known_.tree;
+  names lines;
+  std::string text;
+  for (auto& entry : all) {
     const std::string type = entry.at("type");
     entry.erase("type");
-    const auto line = actors::log_line(
+    const auto& line = lines.emplace_back(actors::log_line(
         {type, as_text(entry)}, tree.size(),
         std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now()),
-        messages::fresh_stream_key().bytes().first(16));
+        messages::fresh_stream_key().bytes().first(16)));
     tree.append(messages::leaf_hash(messages::text_bytes(line)));
-    lines.append(line) += '\n';
-  };
-  if (tree.size() == 0) {
-    sign(tree);
-    if (!fs::exists(file)) write_file(file, "");
-    add({{"type", "opened"},
-         {"version", record_version},
-         {"site", self_.name},
-         {"federation", self_.authority}});
+    text.append(line) += '\n';
   }
-  // Lines after the signed head are from a crash or a forger, and must never be signed.
-  if (size_of_log(record) > bytes_) {
-    const auto name = "unsigned-" + std::to_string(wall_now()) + ".jsonl";
-    write_file(record / name, optimizers::read_part(file, bytes_, UINTMAX_MAX).value());
-    fs::resize_file(file, bytes_);
-    add({{"type", "unsigned"}, {"file", name}});
-  }
-  std::ranges::for_each(entries, add);
   const actors::descriptor out(::open(file.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
-  if (!actors::write_fully(out.number(), lines) || !actors::flush_file(out.number())) {
-    fs::resize_file(file, bytes_);
+  if (!actors::write_fully(out.number(), text) || !actors::flush_file(out.number())) {
+    fs::resize_file(file, known_.bytes);
     throw std::runtime_error(file.string() + " cannot be written");
   }
   auto head = sign(tree);
-  tree_ = std::move(tree);
-  bytes_ += lines.size();
+  for (const auto& line : lines) known_.add(line);
+  if (migrates) remove_loose_decisions(self_);
   return head;
+}
+
+site_decisions decisions_of(const member& self) {
+  site_record record(self);
+  record.follow();
+  return record.decisions();
 }
 
 std::vector<json> latest_entries(const member& self) {

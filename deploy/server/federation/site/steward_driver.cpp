@@ -3,7 +3,6 @@
 #include <sstream>
 
 #include "actors/privacy/ledger/ledger_file_driver.hpp"
-#include "actors/system/durable_write_driver.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/server/federation/plan/plan_review.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
@@ -52,6 +51,8 @@ ledger_state read_ledger(const member& self, const std::string& dataset, double 
           ledger->entries};
 }
 
+namespace {
+
 names reconcile_ledgers(const member& self) {
   const auto file = read_site_file(self);
   const spending_book signed_before(self.spending());
@@ -75,42 +76,70 @@ names reconcile_ledgers(const member& self) {
   return lines;
 }
 
-void scope_code_approvals(const member& self) {
-  const auto folder = self.folder / "approved";
-  for (const auto& name : names_in(folder)) {
-    if (!name.starts_with("code-") || name.find('.') != std::string::npos) continue;
-    const auto run = read_file(folder / name).substr(0, 40);
-    const auto started = read_json(self.folder / "runs" / run / "run.json");
-    if (started.contains("plan"))
-      fs::rename(folder / name, folder / code_approval_of(run_plan::read(started.at("plan"))));
+std::vector<json> revocations_of(const std::vector<code_approval>& all, json fields) {
+  std::vector<json> entries;
+  for (const auto& one : all) {
+    fields["needs"] = {one.need};
+    entries.push_back(record_entry("revocation", "", one.project, fields));
   }
+  return entries;
 }
 
-std::vector<code_approval> code_approvals(const member& self) {
+/// As the site has last seen them.
+json pending_runs(const member& self) {
+  return read_json(self.folder / "pending.json").value("runs", json::array());
+}
+
+}  // namespace
+
+names reconcile_site(const member& self, const steward_act& act) {
+  auto fields = act.fields();
+  site_record record(self);
+  record.follow();
+  const auto decisions = record.decisions();
+  auto lines = reconcile_ledgers(self);
+  if (lines.empty() && !decisions.has_gap) return {};
+  fields["ledgers"] = lines;
+  record.append({record_entry("reconciliation", "", "", fields)});
+  if (!decisions.has_gap) return lines;
+  erase_unapproved_code(self, record.decisions());
+  lines.emplace_back(
+      "The gap in the record is closed, and the projects' shares count what the site had signed.\n"
+      "Code and waiting runs need a new approval" +
+      std::string(decisions.stewards.empty()
+                      ? "."
+                      : ", and each steward a new token from `starling site steward add`.") +
+      "\nRepeat your changes since the backup: to site.yaml, and with `site deny`, `site delete` "
+      "and "
+      "`site steward remove`.");
+  return lines;
+}
+
+std::vector<code_approval> code_approvals(const site_decisions& decisions) {
   constexpr std::size_t hash_at = 5, researcher_at = 70;
-  scope_code_approvals(self);
   std::vector<code_approval> all;
-  for (const auto& name : names_in(self.folder / "approved")) {
+  for (const auto& [name, given] : decisions.approved) {
     if (!name.starts_with("code-") || std::ranges::count(name, '.') != 2 ||
         name.find('.') != researcher_at - 1)
       continue;
     const auto last = name.rfind('.');
-    auto& one = all.emplace_back();
-    one.file = name;
-    one.hash = name.substr(hash_at, 64);
-    one.dataset = name.substr(last + 1);
-    one.researcher = name.substr(researcher_at, last - researcher_at);
+    code_approval one{.hash = name.substr(hash_at, 64),
+                      .researcher = name.substr(researcher_at, last - researcher_at),
+                      .dataset = name.substr(last + 1),
+                      .run = given.run,
+                      .by = given.by,
+                      .time = given.time,
+                      .need = name};
     if (one.researcher.starts_with('@')) one.project = std::exchange(one.researcher, {}).substr(1);
-    std::istringstream lines(read_file(self.folder / "approved" / name));
-    std::getline(lines >> one.run >> one.time >> std::ws, one.by);
+    all.push_back(std::move(one));
   }
   return all;
 }
 
-std::vector<names> approvals_table(const member& self) {
+std::vector<names> approvals_table(const site_decisions& decisions) {
   std::vector<names> rows{
       {"code", "project", "researcher", "data set", "with run", "by", "time (UTC)"}};
-  for (const auto& one : code_approvals(self))
+  for (const auto& one : code_approvals(decisions))
     rows.push_back({short_id(one.hash), one.project, one.researcher, one.dataset, short_id(one.run),
                     one.by, minute_text(one.time)});
   return rows;
@@ -118,10 +147,11 @@ std::vector<names> approvals_table(const member& self) {
 
 std::size_t revoke_code(const member& self, const code_approval& which, const steward_act& act) {
   const auto& hash = which.hash;
-  auto fields = act.fields();
   require(hash.size() >= 6 && messages::is_lowercase_hex(hash, hash.size()),
           "'" + hash + "' is not code (accepted: at least 6 digits of its hash)");
-  auto all = code_approvals(self);
+  site_record record(self);
+  record.follow();
+  auto all = code_approvals(record.decisions());
   std::erase_if(all, [&](const auto& one) {
     const auto differs = [&](auto field) {
       return !(which.*field).empty() && one.*field != which.*field;
@@ -130,35 +160,22 @@ std::size_t revoke_code(const member& self, const code_approval& which, const st
            differs(&code_approval::project) || differs(&code_approval::dataset);
   });
   if (all.empty()) return 0;
-  std::vector<json> entries;
-  for (const auto& one : all) {
-    fs::remove(self.folder / "approved" / one.file);
-    fields["needs"] = {one.file};
-    entries.push_back(record_entry("revocation", "", one.project, fields));
-  }
-  actors::flush_directory(self.folder / "approved");
-  site_record(self).append(entries);
+  record.append(revocations_of(all, act.fields()));
+  erase_unapproved_code(self, record.decisions());
   return all.size();
 }
 
-json pending_runs(const member& self) {
-  auto all = json::array();
-  for (const auto& run : read_json(self.folder / "pending.json").value("runs", json::array())) {
-    const auto id = run.value("id", "");
-    const auto is_approved = [&](const json& need) {
-      return fs::exists(self.folder / "approved" / need.get<std::string>());
-    };
-    if (!fs::exists(self.folder / "denied" / id) &&
-        !std::all_of(run.at("needs").begin(), run.at("needs").end(), is_approved))
-      all.push_back(run);
-  }
-  return all;
-}
-
-std::map<std::string, std::vector<json>> pending_groups(const member& self) {
+std::map<std::string, std::vector<json>> pending_groups(const member& self,
+                                                        const site_decisions& decisions) {
+  const auto is_approved = [&](const std::string& need) {
+    return decisions.approved.contains(need);
+  };
   std::map<std::string, std::vector<json>> sweeps, groups;
-  for (const auto& run : pending_runs(self))
-    sweeps[run.value("sweep", run.value("id", ""))].push_back(run);
+  for (const auto& run : pending_runs(self)) {
+    if (!decisions.denied.contains(run.value("id", "")) &&
+        !std::ranges::all_of(run.at("needs").get<names>(), is_approved))
+      sweeps[run.value("sweep", run.value("id", ""))].push_back(run);
+  }
   for (const auto& [sweep, runs] : sweeps) {
     std::string ids;
     for (const auto& run : runs) ids += run.value("id", "");
@@ -194,45 +211,33 @@ void decide(const member& self, const std::string& run, bool approve, const stew
   require(run.size() >= 6 && messages::is_lowercase_hex(run, run.size()),
           "'" + run + "' is not a run (accepted: at least 6 digits of its id)");
   auto fields = act.fields();
-  auto found = pending_groups(self);
-  for (const auto& one : read_json(self.folder / "pending.json").value("runs", json::array()))
-    found[one.at("id")].assign(1, one);
-  for (const auto* known : {"runs", "denied"}) {
-    for (const auto& id : names_in(self.folder / known)) found.try_emplace(id, 1, json{{"id", id}});
+  site_record record(self);
+  const auto history = read_history(self, record);
+  const auto& decisions = history.decisions();
+  auto found = pending_groups(self, decisions);
+  for (const auto& one : pending_runs(self)) found[one.at("id")].assign(1, one);
+  for (const auto& one : history.runs()) {
+    if (!one.deleted) found.try_emplace(one.id, 1, json{{"id", one.id}});
   }
   std::erase_if(found, [&](const auto& one) { return !one.first.starts_with(run); });
   require(found.size() == 1, "no single run or sweep here has an id that begins with " + run +
                                  "; see `starling site pending`");
-  // A denial takes effect even if it cannot be recorded, and an approval only once it is.
-  const auto& runs = found.begin()->second;
-  for (const auto& one : runs) {
-    if (!approve)
-      write_file(self.folder / "denied" / one.value("id", ""),
-                 act.reason.empty() ? "no reason was given" : act.reason);
-  }
-  site_record record(self);
-  const auto history = read_history(self, record);
-  for (const auto& one : runs) {
+  for (const auto& one : found.begin()->second) {
     const std::string id = one.at("id");
     auto needs = one.value("needs", std::set<std::string>());
-    std::erase_if(needs,
-                  [&](const auto& need) { return fs::exists(self.folder / "approved" / need); });
+    const auto approved = record.decisions().approved;
+    std::erase_if(needs, [&](const auto& need) { return approved.contains(need); });
     needs.insert("run-" + id);
     if (approve) fields.update({{"needs", needs}, {"disclosure", one.value("disclosure", "")}});
-    record.append({record_entry(
-        approve ? "approval" : "denial", id,
-        history.of(id).project.empty() ? one.value("project", "") : history.of(id).project,
-        fields)});
-    if (!approve) {
-      for (const auto& code : code_approvals(self)) {
-        if (code.run == id) revoke_code(self, code, act);
-      }
-      continue;
-    }
-    for (const auto& need : needs)
-      write_file(self.folder / "approved" / need,
-                 id + '\n' + std::to_string(wall_now()) + '\n' + act.by + '\n');
-    fs::remove(self.folder / "denied" / id);
+    auto code = code_approvals(decisions);
+    std::erase_if(code, [&](const auto& given) { return approve || given.run != id; });
+    auto entries = revocations_of(code, act.fields());
+    entries.insert(entries.begin(),
+                   record_entry(approve ? "approval" : "denial", id,
+                                history.of(id).project.empty() ? one.value("project", "")
+                                                               : history.of(id).project,
+                                fields));
+    record.append(entries);
   }
 }
 

@@ -3,13 +3,14 @@
 #include <set>
 
 #include "actors/federation/format/spending.hpp"
+#include "actors/federation/site/site_decisions.hpp"
 #include "deploy/server/federation/client/member_driver.hpp"
 #include "deploy/server/federation/plan/site_file.hpp"
 #include "optimizers/datasets/columns/column_table.hpp"
 
 namespace starling::deploy::federation {
 
-// What a site's data steward does. It works on the folder, whether or not the site is served.
+// What a site's data steward does. It goes into the record, whether or not the site is served.
 
 site_file read_site_file(const member& self);
 messages::result<optimizers::column_table, optimizers::data_error> open_table(
@@ -21,8 +22,6 @@ std::set<std::string> names_in(const fs::path& folder);
 /// The epsilon of `known` is kept if the ledger has not changed.
 ledger_state read_ledger(const member& self, const std::string& dataset, double delta,
                          const ledger_state& known = {});
-/// Adds to the ledgers the steps that the site has signed and they lack. Returns a line for each.
-names reconcile_ledgers(const member& self);
 
 /// Who decides, and why.
 struct steward_act {
@@ -34,6 +33,10 @@ struct steward_act {
   [[nodiscard]] json fields() const;
 };
 
+/// After a restore: adds to the ledgers the steps that the site has signed and they lack, and
+/// closes a gap in the record. Returns what it has done, and what is left to the steward.
+names reconcile_site(const member& self, const steward_act& act);
+
 /// At the command line. Without a name, it is the account's; a site with stewards needs one of
 /// theirs.
 steward_act act_of_account(const member& self, const std::string& steward,
@@ -42,16 +45,14 @@ steward_act act_of_account(const member& self, const std::string& steward,
 std::string add_steward(const member& self, const std::string& name);
 void remove_steward(const member& self, const std::string& name);
 /// Empty if it is nobody's.
-std::string steward_with(const member& self, const std::string& token);
+std::string steward_with(const site_decisions& decisions, const std::string& token);
 
 /// The pending runs by sweep, or singly. A sweep's id stands for exactly these runs, so that no
 /// later one is approved with them.
-std::map<std::string, std::vector<json>> pending_groups(const member& self);
+std::map<std::string, std::vector<json>> pending_groups(const member& self,
+                                                        const site_decisions& decisions);
 /// That of the first run, and the lines in which each other run differs from it.
 std::string group_disclosure(const std::vector<json>& runs);
-
-/// The runs that wait for a decision, as the site has last seen them.
-json pending_runs(const member& self);
 
 /// Returns once the decision is on the disk. A denial also stops a run that has begun, and
 /// revokes the code that was approved with it. `run` may also be a sweep.
@@ -65,17 +66,14 @@ struct code_approval {
   std::string project{};  ///< In place of a researcher.
   std::string by{};       ///< Unknown, as is the time, for release 0.3.0.
   wall_time time = 0;
-  std::string file{};
+  std::string need{};  ///< Its name in the record.
 };
 
-std::vector<code_approval> code_approvals(const member& self);
-std::vector<names> approvals_table(const member& self);
+std::vector<code_approval> code_approvals(const site_decisions& decisions);
+std::vector<names> approvals_table(const site_decisions& decisions);
 /// `which` has the first digits of a hash, and an empty researcher, project or data set for all.
 /// Returns how many there were.
 std::size_t revoke_code(const member& self, const code_approval& which, const steward_act& act);
-/// Release 0.3.0 approved code for everybody. Such an approval now holds for the run's researcher
-/// and data set.
-void scope_code_approvals(const member& self);
 
 struct site_finding {
   std::string subject;

@@ -1,4 +1,4 @@
-// A site's stewards: a file for each in `stewards`, with the hash of their token.
+// A site's stewards. The record has the hash of each one's token.
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
 #include "deploy/server/federation/site/site_record_driver.hpp"
@@ -9,9 +9,9 @@ namespace starling::deploy::federation {
 
 namespace {
 
-void record_steward(const member& self, const std::string& name, const char* change) {
-  site_record(self).append({record_entry(
-      "steward", "", "", {{"by", process_user()}, {"name", name}, {"change", change}})});
+json steward_entry(const std::string& name, const char* change) {
+  return record_entry("steward", "", "",
+                      {{"by", process_user()}, {"name", name}, {"change", change}});
 }
 
 }  // namespace
@@ -23,31 +23,32 @@ json steward_act::fields() const {
 
 steward_act act_of_account(const member& self, const std::string& steward,
                            const std::string& reason) {
-  const auto known = names_in(self.folder / "stewards");
+  names known;
+  for (const auto& one : decisions_of(self).stewards) known.push_back(one.first);
   if (!steward.empty()) require_name(steward);
-  require(known.empty() || known.contains(steward),
-          "--steward must say who decides (accepted: " +
-              messages::listed(names(known.begin(), known.end())) + ')');
+  require(known.empty() || std::ranges::count(known, steward) > 0,
+          "--steward must say who decides (accepted: " + messages::listed(known) + ')');
   return {steward.empty() ? process_user() : steward, "account " + process_user(), reason};
 }
 
 std::string add_steward(const member& self, const std::string& name) {
   require_name(name);
   auto token = fresh_id() + fresh_id();
-  record_steward(self, name, "has a new token");
-  write_file(self.folder / "stewards" / name, sha256(token));
+  auto entry = steward_entry(name, "has a new token");
+  entry["token_hash"] = sha256(token);
+  site_record(self).append({entry});
   return token;
 }
 
 void remove_steward(const member& self, const std::string& name) {
   require_name(name);
-  require(fs::remove(self.folder / "stewards" / name), "no steward is named " + name);
-  record_steward(self, name, "is removed");
+  require(decisions_of(self).stewards.contains(name), "no steward is named " + name);
+  site_record(self).append({steward_entry(name, "is removed")});
 }
 
-std::string steward_with(const member& self, const std::string& token) {
-  for (const auto& name : names_in(self.folder / "stewards")) {
-    if (read_file(self.folder / "stewards" / name) == sha256(token)) return name;
+std::string steward_with(const site_decisions& decisions, const std::string& token) {
+  for (const auto& [name, hash] : decisions.stewards) {
+    if (hash == sha256(token)) return name;
   }
   return {};
 }

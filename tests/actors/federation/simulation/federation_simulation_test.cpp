@@ -30,6 +30,8 @@ TEST_CASE("federation simulation: each invariant fails without its guard" *
                                          {removed_guard::rosters, decision_kept},
                                          {removed_guard::stops, decision_kept},
                                          {removed_guard::denials, decision_kept},
+                                         {removed_guard::record_heads, decision_kept},
+                                         {removed_guard::receipts, decision_kept},
                                          {removed_guard::hub_store, nothing_lost},
                                          {removed_guard::finished_runs, nothing_lost},
                                          {removed_guard::reports, model_delivered},

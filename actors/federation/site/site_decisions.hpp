@@ -1,0 +1,36 @@
+#pragma once
+
+#include "actors/federation/format/run_messages.hpp"
+
+namespace starling::actors::federation {
+
+/// Of a site's record. In version 1, the decisions were files beside it.
+inline constexpr int site_record_version = 2;
+
+/// The stewards' decisions that are in force, as they follow from a site's record.
+struct site_decisions {
+  struct approval {
+    std::string run;  ///< With which it was given.
+    std::string by;
+    wall_time time = 0;
+
+    NLOHMANN_DEFINE_TYPE_INTRUSIVE(approval, run, by, time)
+  };
+
+  int version = 0;                              ///< 0: the record has not begun.
+  std::map<std::string, approval> approved;     ///< By what `plan_review::needs` names.
+  std::map<std::string, std::string> denied;    ///< The reason, by run.
+  std::map<std::string, std::string> stewards;  ///< The hash of each one's token, or empty.
+  bool has_gap = false;  ///< The record has lost entries, and no steward has looked since.
+
+  void add(const json& entry, wall_time time);
+};
+
+inline constexpr const char* gap_problem =
+    "the record lacks decisions that this site has signed, as after a restore; nothing runs until "
+    "`starling site reconcile`";
+
+/// Whether a site that loses this entry might do what it must not.
+[[nodiscard]] bool is_decision(const json& entry);
+
+}  // namespace starling::actors::federation
