@@ -75,6 +75,11 @@ void call_endpoint::end(call_ending how) {
 }
 
 bool call_endpoint::has_quorum_without(const std::vector<std::size_t>& absent) const {
+  if (options_.majority) {
+    host_set present(hosts().list.size(), true);
+    for (const auto host : absent) present[host] = false;
+    return options_.majority->is_met(present);
+  }
   double all = 0;
   for (const auto& host : hosts().list) all += host.is_seat() ? 0 : static_cast<double>(host.nodes);
   double present = all;
@@ -82,10 +87,15 @@ bool call_endpoint::has_quorum_without(const std::vector<std::size_t>& absent) c
   return present >= options_.quorum * all - 1e-9;
 }
 
+messages::duration call_endpoint::wait_for_majority() const {
+  return options_.majority ? hosts().return_within : messages::duration();
+}
+
 std::string call_endpoint::no_quorum(const std::vector<std::size_t>& absent) const {
   std::string names;
   for (const auto host : absent) names += (names.empty() ? "" : ", ") + hosts().list[host].name;
-  return "the others did not come: " + names + " (see hosts.start_within and rounds.quorum)";
+  return "the others did not come: " + names + " (see hosts.start_within and " +
+         (options_.majority ? "hosts.return_within)" : "rounds.quorum)");
 }
 
 }  // namespace starling::actors

@@ -8,6 +8,7 @@
 
 #include "actors/core/plan/swarm_options.hpp"
 #include "actors/network/calls/call_stream.hpp"
+#include "actors/network/membership/host_quorum.hpp"
 
 namespace starling::actors {
 
@@ -70,6 +71,8 @@ struct endpoint_options {
   double quorum = 1;          ///< Share of the nodes that is enough after `hosts.start_within`.
   std::uint64_t session = 1;  ///< Random.
   stream_limits limits{};
+  /// In place of `quorum`. Fewer hosts then wait for `hosts.return_within` more.
+  std::optional<host_majority> majority{};
 };
 
 /// One host's call streams with all others. A derived class says what their messages mean.
@@ -114,6 +117,7 @@ class call_endpoint {
   /// Whether the hosts other than these have a quorum of the nodes. Seats do not count.
   [[nodiscard]] bool has_quorum_without(const std::vector<std::size_t>& absent) const;
   /// The error where they have not.
+  [[nodiscard]] messages::duration wait_for_majority() const;
   [[nodiscard]] std::string no_quorum(const std::vector<std::size_t>& absent) const;
 
  private:

@@ -102,7 +102,7 @@ void start_exchange::decide() {
   own.overdue = reached(start_deadline());
   const auto absent = table_.absent();
   if (!absent.empty() && !(table_.any_overdue() && has_quorum_without(absent))) {
-    if (own.overdue) end({no_quorum(absent)});
+    if (own.overdue && reached(start_deadline() + wait_for_majority())) end({no_quorum(absent)});
     return;
   }
   if (!settled_at_) settled_at_ = now();

@@ -132,6 +132,25 @@ TEST_CASE("without a quorum the start exchange fails and names who is missing") 
   CHECK(hosts.result(0).starts_with("the others did not come: b, c"));
 }
 
+TEST_CASE("a majority begins without the rest, and fewer wait for it") {
+  starting_hosts hosts;
+  hosts.options.majority = {{1, 1, 1}, 2};
+  hosts.options.hosts.return_within = std::chrono::minutes(10);
+  hosts.begin(0, "of a");
+  hosts.pass(std::chrono::minutes(5));
+  CHECK(hosts.result(0) == "waiting");
+  SUBCASE("another comes") {
+    hosts.begin(1, "of b");
+    hosts.connect(0, 1);
+    hosts.pass(std::chrono::seconds(1));
+    for (const std::size_t host : {0U, 1U}) CHECK(hosts.result(host) == "of a");
+  }
+  SUBCASE("none does") {
+    hosts.pass(std::chrono::minutes(6));
+    CHECK(hosts.result(0).starts_with("the others did not come: b, c"));
+  }
+}
+
 TEST_CASE("hosts that take no part in the start exchange are not waited for") {
   starting_hosts hosts;
   hosts.begin_all();
