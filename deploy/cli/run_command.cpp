@@ -13,6 +13,7 @@
 #include <CLI/Formatter.hpp>
 #include <mutex>
 
+#include "actors/audit/manifest/manifest.hpp"
 #include "actors/system/output_place_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
@@ -155,6 +156,13 @@ void add_supervision_flags(CLI::App& command, run_arguments& a) {
 std::optional<int> skip_if_finished(run_arguments& a, swarm_options as_run) {
   if (as_run.program.enabled() && as_run.program.hash.empty()) {
     return refuse_flag("--skip-finished", "it recognises a federated program by program.hash");
+  }
+  if (std::error_code missing;
+      a.report && exists(std::filesystem::path(*a.report) / actors::expiry_file, missing)) {
+    return refuse_flag(
+        "--skip-finished",
+        "the run in " + *a.report +
+            " has expired, so it cannot be compared; for a new run, name another --report");
   }
   if (a.start_from)
     optimizers::modules().adopt_start_folder(*a.start_from, as_run.model, as_run.data);

@@ -75,7 +75,10 @@ class trainer_link : public trainer_link_handle::base {
     auto model = std::move(calls_.front().model);
     const auto on_error = [this](const caf::error& error) {
       if (calls_.empty()) return;
-      fail_first(actors::error_text(system(), error));
+      fail_first(error == caf::sec::runtime_error && error.context().empty()
+                     ? "the trainer has thrown an exception, whose text CAF has printed; return a "
+                       "caf::error to have the text here"
+                     : actors::error_text(system(), error));
       send_first();
     };
     if (calls_.front().done.index() == 0) {

@@ -84,6 +84,7 @@ enum class run_cause : unsigned char {
   array_withheld,
   process_limit,
   held_out_reused,
+  undeclared_missing_code,
 };
 
 /// What a program needs to know of a message, so that it need not read its text.

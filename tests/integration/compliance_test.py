@@ -76,6 +76,9 @@ class Encryption(Compliance):
             (self.folder / "out/run.json").read_text("utf-8"))
         self.call("report", "out")
         self.call("predict", "out", "canary.csv")
+        self.call("run", "plain.yaml", "--report", "signed")
+        self.assertIn("reports as altered",
+                      self.call("predict", "signed", "canary.csv", "-o", "signed/p.csv").stderr)
         self.assertIn("the run is over",
                       self.call("run", "small.yaml", "--report", "run", "--skip-finished").stderr)
         for words in (["report", "run"], ["predict", "run", "canary.csv"],
@@ -190,6 +193,8 @@ class Retention(Compliance):
         self.assertIn("already expired", self.call("expire", "runs").stdout)
         self.call("verify", "elsewhere")
         self.refused("report", "runs/deep/old", says="has expired")
+        self.refused("run", "plain.yaml", "--report", "runs/deep/old", "--skip-finished",
+                     says="has expired")
         witness = self.call("verify", "--json", "elsewhere").stdout
         witness = json.loads(witness)["cosignatures"][0]["witness"]
         self.assertEqual(self.status("runs/deep/old", "--witness", witness), "expired")

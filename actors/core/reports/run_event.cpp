@@ -131,6 +131,8 @@ constexpr auto cause_texts = std::to_array<cause_text>({
     {run_cause::held_out_reused, "held_out_reused",
      "the starting model may have been trained on rows that are held out now, so the figures may "
      "be too good"},
+    {run_cause::undeclared_missing_code, "undeclared_missing_code",
+     "a column has a usual code for missing values, such as -9, which counts as a number"},
 });
 
 constexpr auto causes_in_order = [] {
@@ -139,7 +141,8 @@ constexpr auto causes_in_order = [] {
   return all;
 }();
 static_assert(std::ranges::is_sorted(causes_in_order) &&
-              causes_in_order.size() == static_cast<std::size_t>(run_cause::held_out_reused) + 1);
+              causes_in_order.size() ==
+                  static_cast<std::size_t>(run_cause::undeclared_missing_code) + 1);
 
 run_cause cause_of(stop_reason reason) {
   switch (reason) {

@@ -7,6 +7,7 @@
 #include <CLI/Formatter.hpp>
 
 #include "actors/audit/manifest/directory_driver.hpp"
+#include "actors/audit/manifest/manifest.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/texts/command_tree.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
@@ -65,6 +66,12 @@ void protect_named_files(const CLI::App& program) {
   }
   if (command->get_name() == "config") return;  // it knows whether the content changes
   for (const auto& output : outputs) {
+    std::error_code missing;
+    if (!is_directory(output.path, missing) &&
+        command->get_option_no_throw("--report") == nullptr &&
+        exists(output.path.parent_path() / actors::manifest_file, missing))
+      log_line("warning: " + output.path.string() +
+               " is in a run's signed folder, which `starling verify` then reports as altered");
     if (is_worth_keeping(*command, output.path))
       tell_kept(output.path, keep_earlier_file(output.path, {}));
   }

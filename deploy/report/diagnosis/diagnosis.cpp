@@ -172,7 +172,8 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
   if (!losses.empty() && losses.back() > 1.2 * undecided && !steady) {
     const auto more = calmer(options, rate);
     advice.insert(advice.end(), more.begin(), more.end());
-  } else if (losses.size() > 1 && moved > 0.01 * losses.front()) {
+  } else if (losses.size() > 1 && moved > 0.01 * losses.front() &&
+             result.stopped_by != stop_reason::no_improvement) {
     advice.push_back("the loss still falls: raise " + with_value("rounds.max", options));
   } else {
     std::ranges::move(scaled(options), std::back_inserter(advice));
@@ -351,7 +352,8 @@ diagnosis diagnose(const run_result& result, const swarm_options& options, const
     }
   }
   if (chance < 1 && result.accuracy > chance &&
-      (chance + spread >= 1 || result.accuracy > chance + 0.1)) {
+      (chance + spread >= 1 || result.accuracy > chance + 0.1 ||
+       (result.held_out && ranking_beats_guessing(*result.held_out)))) {
     return {"the test set is too small to tell " + describe(measure::fraction, result.accuracy) +
                 " from guessing, with " + grouped(blind.examples) + " examples",
             {"add rows, or raise " + with_value("data.test_fraction", options)}};

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "optimizers/core/data/missing_code.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/datasets/columns/cell_parser.hpp"
 #include "optimizers/datasets/columns/column_cache.hpp"
@@ -333,6 +334,12 @@ result<column_values, data_error> column_table::view(
     }
     if (const auto fault = read_column(*loaded->second[i], request, choice, rows, reader(), i, out))
       return reject(*fault);
+    if (request.read_as != column_request::form::plain) continue;
+    if (const auto text = missing_code_warning(out.cells(i))) {
+      out.remarks.push_back(attributed(out.causes,
+                                       {run_cause::undeclared_missing_code, request.name},
+                                       "column " + quoted_cell(request.name) + ": " + *text));
+    }
   }
   return out;
 }

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <utility>
 
+#include "optimizers/core/data/missing_code.hpp"
 #include "optimizers/core/data/table_summary.hpp"
 #include "optimizers/datasets/table/left_out_rows.hpp"
 #include "optimizers/datasets/typed/profile_table.hpp"
@@ -157,6 +158,12 @@ class example_maker {
             .append(table.names()[i])
             .append("': ")
             .append(remark);
+      const auto& name = table.names()[i];
+      const auto code = missing_code_warning(table.source().all.columns[i]->numbers());
+      if (code) {
+        remarks.push_back(attributed(out_.causes, {run_cause::undeclared_missing_code, name},
+                                     (lead + "'").append(name).append("': ").append(*code)));
+      }
     }
     for (const auto& remark : encoder.remarks()) remarks.push_back(lead + remark);
     if (unlabelled.empty()) return;

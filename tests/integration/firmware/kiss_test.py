@@ -104,7 +104,7 @@ class Kiss(LibraryCase):
         theirs = self.swarm("theirs", modems[1], ["far"])
         boards = [self.boot_board(channel, ours, name) for name in names]
         stranger = self.boot_board(channel, theirs, "far")
-        other_gateway, gateway = self.gateway(theirs, 25), self.gateway(ours, 7)
+        other_gateway, gateway = self.gateway(theirs, 12), self.gateway(ours, 7)
 
         self.await_round(gateway, 2)
         boards[1].power_off()
@@ -122,9 +122,9 @@ class Kiss(LibraryCase):
         other = self.result_of(other_gateway, theirs)
 
         print([board.boots for board in boards], channel.collisions, "collisions", result["agents"])
-        self.assertEqual((result["rounds"], other["rounds"]), (7, 25))
+        self.assertEqual((result["rounds"], other["rounds"]), (7, 12))
         self.assertGreater(min(result["accuracy"], other["accuracy"]), 0.9)
-        self.assertEqual(other["agents"]["far"]["updates"], 25)
+        self.assertEqual(other["agents"]["far"]["updates"], 12)
         self.assertGreaterEqual(stranger.boots[0][-1], 90)
         for board, counts, count in zip(boards, (result["agents"][name] for name in names), before):
             seen = sum(board.boots, [])

@@ -69,4 +69,5 @@ TEST_CASE("accuracy that a threshold gave up is not taken for learning nothing")
         "the model tells 'sick' apart at an AUC of 0.95, but its decisions are no better than "
         "guessing: change evaluation.threshold (0.25)");
   CHECK(said(o, 15, 46, 0.52).starts_with("the model learned nothing"));
+  CHECK(said({}, 15, 80, 0.89).starts_with("the test set is too small to tell 79.17 %"));
 }
