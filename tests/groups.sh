@@ -80,7 +80,7 @@ group toolchains 5 \
   '^actors/jobs/sandbox/|^deploy/server/|^examples/jobs/|^docs/guides/tasks|/integration/serve/' \
   "emscripten rustc libstd-rust-dev-wasm32 nginx-light python3-venv curl \
     ${packages_clang:+clang-14 lld-14}"
-group federation 7 \
+group federation 9 \
   'federation|^deploy/(monitoring|server/live)/|/_site_run|/_isolation/' \
   'chromium iproute2 nftables nginx-light systemd systemd-container tinyproxy-bin'
 group ssh 2 \
