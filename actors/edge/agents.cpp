@@ -98,14 +98,33 @@ std::string refuse_agent(const agent_options& one, const radio_options& all,
   return {};
 }
 
+/// Two hosts may each have a port of the same name.
+std::vector<const agent_options*> agents_at_port_of(std::size_t agent, const swarm_options& swarm) {
+  const auto& all = swarm.radio.agents;
+  std::size_t first = 0, end = all.size();
+  for (const auto& host : swarm.hosts.list) {
+    if (agent < first + host.nodes) {
+      end = std::min(end, first + host.nodes);
+      break;
+    }
+    first += host.nodes;
+  }
+  std::vector<const agent_options*> found;
+  for (auto i = first; i < end; ++i) {
+    if (all[i].port == all[agent].port) found.push_back(&all[i]);
+  }
+  return found;
+}
+
 /// One sentence, or nothing.
-std::string refuse_modem(const agent_options& one, const radio_options& all) {
+std::string refuse_modem(const agent_options& one,
+                         const std::vector<const agent_options*>& at_port) {
   const bool is_kiss = one.modem == link::modem_kind::kiss;
   if (one.emulated()) return is_kiss ? "modem: kiss needs a real port" : "";
   if (is_kiss && (one.uses_mqtt() || one.kind == link::radio_class::ble))
     return "modem: kiss needs /dev/TTY, tcp:// or unix: as port, and another link than ble";
-  const auto& first = *std::ranges::find(all.agents, one.port, &agent_options::port);
-  const bool is_shared = std::ranges::count(all.agents, one.port, &agent_options::port) > 1;
+  const auto& first = *at_port.at(0);
+  const bool is_shared = at_port.size() > 1;
   if (one.streamed && (is_kiss || is_shared))
     return "samples can be streamed only over a cable of its own (accepted: samples: own)";
   if (&first == &one) return {};
@@ -130,8 +149,8 @@ learner_factory with_agents(prepared& out, learner_factory learner) {
   const auto boards = std::make_shared<gateway>(swarm, net);
   out.run.boards = boards;
   for (const auto& one : swarm->radio.agents) {
-    for (const auto& why :
-         {refuse_agent(one, swarm->radio, net.dimension()), refuse_modem(one, swarm->radio)}) {
+    for (const auto& why : {refuse_agent(one, swarm->radio, net.dimension()),
+                            refuse_modem(one, agents_at_port_of(out.run.agents.size(), *swarm))}) {
       if (!why.empty()) throw invalid_swarm("radio.agents", one.name + ": " + why);
     }
     duty_cycle_of(one, swarm->radio);  // rejects an unlawful channel

@@ -51,8 +51,14 @@ std::unique_ptr<transports::byte_pipe> open_port(const agent_options& agent,
         "radio.agents",
         agent.name + ": port must not hold a login; a user and a password belong in radio.mqtt");
   }
+  const auto on_problem = [port = agent.port, say = mqtt.on_problem,
+                           left = 100](const std::string& why) mutable {
+    if (left == 0) return;
+    --left;
+    say(port + ": " + why + "; trying again");
+  };
   auto pipe = agent.uses_mqtt() ? transports::open_mqtt(agent.port, mqtt)
-                                : transports::open_serial(agent.port, agent.baud);
+                                : transports::open_serial(agent.port, agent.baud, on_problem);
   if (!pipe) {
     const bool kind_is_known = agent.uses_mqtt() || agent.port.starts_with('/');
     const char* const accepted =
@@ -132,8 +138,11 @@ std::shared_ptr<actors::agent_metrics> attach_agents(
                                                              std::chrono::steady_clock::now()),
         .on_problem = [say](const std::string& text) { say(": " + text, true); }};
     auto line = agent.emulated() ? emulated_line(agent, radio) : actors::agent_line();
-    if (!agent.emulated() && open_ports.insert(agent.port).second)
+    if (!agent.emulated() && open_ports.insert(agent.port).second) {
       line.pipe = open_port(agent, mqtt);
+      if (agent.modem == link::modem_kind::kiss && agent.kind != link::radio_class::lora)
+        say(": no duty cycle is kept; behind a LoRa modem, set link: lora and data_rate", true);
+    }
     if (!agent.emulated()) line.keys = enrolled_keys(agent, radio);
     line.board = {i};
     randombytes_buf(line.entropy.data(), line.entropy.size());

@@ -48,7 +48,8 @@ inline const std::vector<feature> features_with_plug_ins{
      effect::report},
     {"shared_radio", "radio.shared_medium=true",
      "radio.agents=[{name: lamp, port: native, link: lora, data_rate: 5, loss: 0.1}, {name: door, "
-     "port: native, link: lora, data_rate: 5}]; radio.speed=100000; model.hidden=relu",
+     "port: native}, {name: bell, port: native, link: lora, data_rate: 5}, {name: gate, port: "
+     "native, link: lora, data_rate: 5}]; radio.speed=100000; model.hidden=relu",
      effect::report},
 };
 

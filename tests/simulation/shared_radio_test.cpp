@@ -17,6 +17,7 @@ namespace {
 struct field_run {
   run_result result;
   actors::agent_counts counts;                      ///< Of all boards.
+  std::vector<std::uint64_t> updates;               ///< By board.
   std::map<std::size_t, transports::airtimes> air;  ///< By sender, on a shared medium.
 };
 
@@ -52,6 +53,7 @@ radio.agents:
   out.result = actors::run_in_process(std::move(run), how);
   const auto add = [&](const actors::agent_counts& all) {
     for (const auto& [name, count] : all) out.counts[name] += count;
+    out.updates.push_back(all.contains("updates") ? all.at("updates") : 0);
   };
   for (const auto& channel : gateway->channels()) {
     for (const auto& last : channel.reports()) {
@@ -105,6 +107,12 @@ TEST_CASE("an outage of all boards uses up no round, and one that lasts ends the
     CHECK(dead.detail.starts_with("no board could train in round 4"));
     CHECK(dead.virtual_seconds >= 60);
   }
+}
+
+TEST_CASE("where the duty cycle is not enough for all boards, they take turns") {
+  const auto run = run_field(4, "link: lora", rounds_of("star", "max: 40, deadline: 10min"));
+  const auto seen = std::ranges::minmax(run.updates);
+  CHECK_MESSAGE(2 * seen.min >= seen.max, seen.min, " and ", seen.max);
 }
 
 TEST_CASE("boards without samples train nothing, and the run says so") {

@@ -18,6 +18,8 @@ namespace asio = boost::asio;
 using boost::system::error_code;
 using any_stream = asio::generic::stream_protocol;
 
+using problem_listener = std::function<void(const std::string&)>;
+
 struct serial_device {
   std::string path;
   unsigned baud;
@@ -62,6 +64,7 @@ class serial_line final : public byte_pipe {
  public:
   explicit serial_line(Place place) : place_(std::move(place)) { connect(); }
   [[nodiscard]] const error_code& error() const { return error_; }
+  void report_to(problem_listener listener) { on_problem_ = std::move(listener); }
 
   void write(std::span<const std::byte> bytes) override {
     poll();
@@ -84,6 +87,8 @@ class serial_line final : public byte_pipe {
   bool failed(const error_code& error) {
     if (error && error != asio::error::operation_aborted) {
       error_ = error;
+      if (on_problem_ && !std::exchange(has_reported_, true))
+        on_problem_(error == asio::error::eof ? "the other end has closed it" : error.message());
       error_code closed_already;
       stream_.close(closed_already);
       may_send_ = false;
@@ -113,6 +118,7 @@ class serial_line final : public byte_pipe {
   void receive() {
     stream_.async_read_some(asio::buffer(piece_), [this](error_code error, std::size_t size) {
       if (failed(error)) return;
+      has_reported_ = false;
       if (received_.size() + size <= queue_bytes_max)
         received_.insert(received_.end(), piece_.data(), piece_.data() + size);
       receive();
@@ -123,35 +129,42 @@ class serial_line final : public byte_pipe {
   asio::io_context context_;
   Stream stream_{context_};
   error_code error_;
+  problem_listener on_problem_;
+  bool has_reported_ = false;
   bool may_send_ = false;
   std::vector<std::byte> unsent_, sending_, received_;
   std::array<std::byte, 4096> piece_{};
 };
 
-std::unique_ptr<byte_pipe> socket_line(const any_stream::endpoint& to) {
-  return std::make_unique<serial_line<any_stream::socket, any_stream::endpoint>>(to);
+std::unique_ptr<byte_pipe> socket_line(const any_stream::endpoint& to, problem_listener listener) {
+  auto line = std::make_unique<serial_line<any_stream::socket, any_stream::endpoint>>(to);
+  line->report_to(std::move(listener));
+  return line;
 }
 
 }  // namespace
 
 messages::result<std::unique_ptr<byte_pipe>, std::string> open_serial(const std::string& port,
-                                                                      std::size_t baud) {
+                                                                      std::size_t baud,
+                                                                      problem_listener on_problem) {
   if (port.starts_with('/')) {
     auto line = std::make_unique<serial_line<asio::serial_port, serial_device>>(
         serial_device{port, static_cast<unsigned>(baud)});
     if (line->error())
       return messages::failure{port + ": " + describe_serial_error(line->error(), baud)};
+    line->report_to(std::move(on_problem));
     return std::unique_ptr<byte_pipe>(std::move(line));
   }
   if (port.starts_with("unix:") && port.size() < sizeof(sockaddr_un::sun_path)) {
-    return socket_line(asio::local::stream_protocol::endpoint(port.substr(5)));
+    return socket_line(asio::local::stream_protocol::endpoint(port.substr(5)),
+                       std::move(on_problem));
   }
   const auto at = parse_endpoint(port);
   if (!at || at->kind != channel_kind::tcp)
     return messages::failure{"'" + port + "' is not a serial line"};
   const auto address = address_of(*at);
   if (!address) return messages::failure{address.error()};
-  return socket_line(asio::ip::tcp::endpoint(*address, at->port));
+  return socket_line(asio::ip::tcp::endpoint(*address, at->port), std::move(on_problem));
 }
 
 }  // namespace starling::transports

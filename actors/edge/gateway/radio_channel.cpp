@@ -113,28 +113,33 @@ void radio_channel::stream_samples(board& one) const {
 
 /// Gives each parked board its model: from the latest broadcast, from a new one, or by itself.
 void radio_channel::assign_models(std::size_t group, radio_time now) {
-  const auto is_waiting = [group](const board& one) { return one.group == group && one.is_parked; };
   const auto is_asked_for_gaps = [group](const board& one) {
     return one.group == group && one.dialogue.broadcast() != nullptr && !one.link.is_delayed();
   };
   if (std::ranges::any_of(boards_, is_asked_for_gaps)) return;
-  auto& latest = groups_[group].latest;
+  std::vector<board*> waiting;
   for (auto& one : boards_) {
-    if (!is_waiting(one) || !latest || !latest->serves(one.dialogue.target(), one.dialogue.held()))
-      continue;
-    one.dialogue.use(latest, agent_dialogue::chunks::sent);
-    return ask(one, now);
+    if (one.group == group && one.is_parked) waiting.push_back(&one);
   }
-  for (auto& one : boards_) {
-    if (!is_waiting(one)) continue;
-    const bool is_shared = has_partner(one);
-    if (!is_shared && one.gathers_until) continue;
-    if (auto made = is_shared ? begin_broadcast(one) : nullptr) {
+  // Where the airtime is not enough for all in each round, they take turns.
+  std::ranges::stable_sort(waiting, {}, &board::last_turn);
+  auto& latest = groups_[group].latest;
+  for (auto* one : waiting) {
+    if (!latest || !latest->serves(one->dialogue.target(), one->dialogue.held())) continue;
+    one->last_turn = ++turns_;
+    one->dialogue.use(latest, agent_dialogue::chunks::sent);
+    return ask(*one, now);
+  }
+  for (auto* one : waiting) {
+    const bool is_shared = has_partner(*one);
+    if (!is_shared && one->gathers_until) continue;
+    one->last_turn = ++turns_;
+    if (auto made = is_shared ? begin_broadcast(*one) : nullptr) {
       latest = std::move(made);
-      one.dialogue.use(latest, agent_dialogue::chunks::unsent);
-      return ask(one, now);
+      one->dialogue.use(latest, agent_dialogue::chunks::unsent);
+      return ask(*one, now);
     }
-    ask(one, now);
+    ask(*one, now);
   }
 }
 

@@ -56,6 +56,7 @@ class radio_channel {
     /// It could take its model from a broadcast, and waits for `assign_models`.
     std::optional<radio_time> gathers_until{};
     bool is_parked = false;
+    std::uint64_t last_turn = 0;  ///< When it was last given a model, by `turns_`.
   };
   struct modem_group {
     std::optional<messages::agent_group> group;
@@ -79,6 +80,7 @@ class radio_channel {
   std::vector<modem_group> groups_;
   std::vector<board> boards_;
   messages::duration clock_{};
+  std::uint64_t turns_ = 0;
 };
 
 }  // namespace starling::actors

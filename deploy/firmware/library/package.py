@@ -115,6 +115,8 @@ if __name__ == "__main__":
     given = parser.parse_args()
     if given.parameters is not None and not 1 <= given.parameters <= 16384:
         parser.error("--parameters must be from 1 to 16384; embedded_min has at most 4096")
+    if given.precompile and (given.parameters or 0) > 4096:
+        parser.error("--parameters: with --precompile, the profile embedded_min has at most 4096")
     try:
         write_package(given.out, given.parameters, given.precompile)
     except (OSError, subprocess.CalledProcessError) as error:

@@ -50,6 +50,19 @@ class Kiss(LibraryCase):
             frames += line.recv(1)
         self.assertEqual(self.filter("decode", frames).decode().split(), [(AX25_HEAD + TEXT).hex()])
 
+    def test_a_modem_that_is_absent_or_has_no_duty_cycle_is_named_at_once(self):
+        (self.folder / "radio.yaml").write_text(json.dumps({
+            "swarm": {"nodes": 1}, "model": {"kind": "softmax"},
+            "data": {"kind": "digits", "side": 8},
+            "radio": {"key": "gateway.key", "agents": [
+                {"name": "a", "port": "unix:absent", "modem": "kiss", "samples": "own"}]}}))
+        self.call("starling", "keygen", "-o", "gateway.key", "--force")
+        with subprocess.Popen(["starling", "run", "radio.yaml"], cwd=self.folder, text=True,
+                              env=self.environment, stderr=subprocess.PIPE) as gateway:
+            said = [next(line for line in gateway.stderr if "agent a:" in line) for _ in range(2)]
+            gateway.kill()
+        self.assertRegex("".join(said), "no duty cycle is kept.*\n.*absent: No such file")
+
     def swarm(self, name, modem, boards):
         """The example's files with these boards, enrolled by the guide's commands."""
         home = self.folder / name

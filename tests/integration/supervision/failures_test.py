@@ -33,7 +33,7 @@ END_SERVER = ("peer", "dispatcher", "verifier", "worker", "memory_link")
 END_FEDERATION = (("hub", "hub"), ("hub", "peer_events"), ("north", "site"),
                   ("north", "site_worker"))
 OWN_TESTS = ("conspiracy", "program_part", "channel", "notice", "sandbox", "agent", "peer_probe",
-             "coordinator", "particle")
+             "coordinator", "particle", "radio_link")
 
 
 def planted(fault):
@@ -105,6 +105,11 @@ class Programs(standing.Standing):
             with self.subTest(kind):
                 self.run_with(f"{kind}:2", status=1)
                 self.assertIn(FAULT, self.said)
+
+    def test_a_radio_link_fails_its_run(self):
+        self.run_with("radio_link:3", "data.side=8", "radio.agents=[{name: lamp, port: native}]",
+                      status=1)
+        self.assertIn(FAULT, self.said)
 
     def test_the_last_scrape_shows_a_run_that_an_actor_has_failed(self):
         (self.folder / "swarm.yaml").write_text(SWARM + "swarm: {nodes: 2}\n")

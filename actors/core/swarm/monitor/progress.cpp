@@ -168,8 +168,8 @@ void progress::interrupt() {
     stopped_by_ =
         failure->round.value == 1 ? stop_reason::nothing_trained : stop_reason::quorum_lost;
     result_.detail = "no board could train in round " + std::to_string(failure->round.value) +
-                     "\nhint: check each agent's port, keys and samples; the wait for them is "
-                     "rounds.deadlines_missed_max × rounds.deadline";
+                     ": check each agent's port, keys and samples; to outlast longer outages, "
+                     "raise rounds.deadlines_missed_max";
   }
   if (!stopped()) stopped_by_ = stop_reason::interrupted;
   save_last_round();
