@@ -65,7 +65,7 @@ constexpr auto cause_texts = std::to_array<cause_text>({
     {run_cause::nothing_trained, "nothing_trained", "no round had a usable update"},
     {run_cause::interrupted, "interrupted", "it was interrupted here"},
     {run_cause::too_few_contributors, "too_few_contributors",
-     "fewer sites have contributed to the model than policy.minimum_sites"},
+     "fewer sites have contributed to the result than a site's policy.minimum_sites"},
     {run_cause::ignored_setting, "ignored_setting", "a setting has no effect"},
     {run_cause::unusual_setting, "unusual_setting", "a setting has an unusual value"},
     {run_cause::weak_defence, "weak_defence",

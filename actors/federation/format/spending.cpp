@@ -33,7 +33,8 @@ spending_claim spending_claim::read(const json& document) {
                        statement.at("dataset"),
                        {statement.at("spent"), {}},
                        statement.at("signer"),
-                       document};
+                       document,
+                       statement.value("shares", std::map<std::string, double>())};
   require_name(claim.site);
   require_name(claim.dataset);
   for (const auto& entry : statement.at("steps"))
@@ -42,13 +43,17 @@ spending_claim spending_claim::read(const json& document) {
 }
 
 spending_claim spending_claim::sign(const std::string& site, const std::string& dataset,
-                                    const ledger_state& ledger, const messages::identity& key) {
+                                    const ledger_state& ledger, const messages::identity& key,
+                                    const std::map<std::string, double>& shares) {
   auto steps = json::array();
   for (const auto& one : ledger.entries)
     steps.push_back(json::array({one.noise, one.sample_rate, one.steps}));
-  const json statement{
-      {"site", site}, {"dataset", dataset}, {"spent", ledger.spent}, {"steps", steps}};
-  return {site, dataset, ledger, {}, signed_json("spending 1", statement, key)};
+  const json statement{{"site", site},
+                       {"dataset", dataset},
+                       {"spent", ledger.spent},
+                       {"steps", steps},
+                       {"shares", shares}};
+  return {site, dataset, ledger, {}, signed_json("spending 1", statement, key), shares};
 }
 
 spending_book::spending_book(const std::vector<json>& stored) {
@@ -78,6 +83,19 @@ ledger_state spending_book::claimed(const std::string& site, const std::string& 
     for (const auto& more : missing_steps(most, claim.ledger)) {
       const auto known = std::ranges::find_if(most.entries, same_kind_as(more));
       known == most.entries.end() ? most.entries.push_back(more) : void(known->steps += more.steps);
+    }
+  }
+  return most;
+}
+
+std::map<std::string, double> spending_book::shares_at(const std::string& site,
+                                                       const roster& members) const {
+  std::map<std::string, double> most;
+  if (!claims_.contains(site)) return most;
+  for (const auto& dataset : claims_.at(site)) {
+    for (const auto& claim : dataset.second) {
+      if (!members.has_had(site, claim.signer)) continue;
+      for (const auto& [name, spent] : claim.shares) most[name] = std::max(most[name], spent);
     }
   }
   return most;

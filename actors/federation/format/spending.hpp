@@ -24,10 +24,12 @@ struct spending_claim {
   ledger_state ledger;
   std::string signer;
   json document;
+  std::map<std::string, double> shares{};  ///< What the projects that have one had spent of it.
 
   static spending_claim read(const json& document);
   static spending_claim sign(const std::string& site, const std::string& dataset,
-                             const ledger_state& ledger, const messages::identity& key);
+                             const ledger_state& ledger, const messages::identity& key,
+                             const std::map<std::string, double>& shares = {});
 };
 
 /// All that sites are known to have spent, by the site's name and the data set. It only grows, so
@@ -41,6 +43,9 @@ class spending_book {
   bool add(spending_claim claim);
   /// The largest epsilon, and the most steps of each kind.
   [[nodiscard]] ledger_state claimed(const std::string& site, const std::string& dataset) const;
+  /// The most that each project with a share is known to have spent at that site.
+  [[nodiscard]] std::map<std::string, double> shares_at(const std::string& site,
+                                                        const roster& members) const;
   [[nodiscard]] std::vector<json> documents() const;
   [[nodiscard]] std::vector<spending_message> messages() const;
 

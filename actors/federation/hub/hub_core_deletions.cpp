@@ -39,8 +39,14 @@ void hub_core::erase(const hub_events::run_commanded& command) {
 void hub_core::on(const hub_events::deletion_repeated& repeated) {
   owes_answer_ = true;
   auto run = repeated.stored;
-  run.request = repeated.request;
-  require_request(run, roster_, now_);
+  if (run.request.is_null()) {
+    run.request = repeated.request;
+    require_request(run, roster_, now_);
+  }
+  for (const auto& [name, entry] :
+       roster_.members) {  // without the plan, any site may have the run
+    if (run.researcher.empty() && entry.role == "site") run.receipts[name];
+  }
   erase(std::move(run));
 }
 

@@ -94,7 +94,10 @@ void simulated_federation::tick() {
 void simulated_federation::act_as_steward(simulated_site& site) {
   if (site.disk_is_full || !site.core) return;
   const auto& decisions = site.disk.history.decisions();
-  if (decisions.has_gap) return append(site, {{"type", "reconciliation"}}, false);
+  if (decisions.has_gap) {
+    reconcile_ledger(site);
+    return append(site, {{"type", "reconciliation"}}, false);
+  }
   for (const auto& [id, run] : runs_) {
     if (!site.is_manual || decisions.approved.contains("run-" + id) ||
         decisions.denied.contains(id) || site.disk.history.of(id).deleted ||
@@ -106,7 +109,10 @@ void simulated_federation::act_as_steward(simulated_site& site) {
                         {{"needs", {"run-" + id}}}),
            false);
   }
-  if (random_.below(10) != 0 || !site.disk.files.contains("spending.json")) return;
+}
+
+void simulated_federation::reconcile_ledger(simulated_site& site) {
+  if (!site.disk.files.contains("spending.json")) return;
   const spending_book signed_before(
       json::parse(site.disk.files["spending.json"]).at("claims").get<std::vector<json>>());
   for (const auto& entry : signed_before.claimed(site.name, "patients").entries)

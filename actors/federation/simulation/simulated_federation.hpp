@@ -127,6 +127,7 @@ class simulated_federation {
   void submit();
   void command(const std::string& id, hub_events::run_commanded::action what);
   void act_as_steward(simulated_site& site);
+  static void reconcile_ledger(simulated_site& site);
   void restore_hub();
   void roll_back_decision();
   void restore_site(simulated_site& site);

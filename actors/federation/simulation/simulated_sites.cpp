@@ -68,10 +68,10 @@ void simulated_federation::step_site(simulated_site& site, site_event event) {
   if (!site.has_file) folder.missing_files = {"patients"};
   std::vector<site_event> events;
   write_record(site);
-  if (!site.unread.leaves.empty())
-    events.emplace_back(std::exchange(site.unread, {{}, site.unread.decided, {}}));
   if (std::exchange(site.folder, folder) != folder)
     events.emplace_back(site_events::folder_read{folder});
+  if (!site.unread.leaves.empty())
+    events.emplace_back(std::exchange(site.unread, {{}, site.unread.decided, {}}));
   for (events.push_back(std::move(event)); site.core && !events.empty();) {
     const auto effects = site.core->step(std::move(events.front()), now_);
     events.erase(events.begin());

@@ -62,7 +62,8 @@ constexpr std::array<release_rule, 17> release_rules{{
      "site's record"},
     {release::factors, [](terms_ref t) { return !t.factors.empty(); }, "this site's unit factors"},
     {release::spending, [](terms_ref t) { return t.is_private; },
-     "the privacy that the data set has spent, which other sites keep too"},
+     "the privacy that the data set and the projects with a share have spent, which other sites "
+     "keep too"},
     // The time of a private step depends on the number of rows in it.
     {release::timing, [](terms_ref t) { return !t.is_private; }, "how long a round takes"},
     {release::progress, [](terms_ref) { return true; }, "the round, and which site is slowest"},

@@ -100,10 +100,14 @@ class site_actor : public site_handle::base {
       delayed_send(site_handle(this), std::chrono::milliseconds(250),
                    site_mail{site_event{site_events::time_passed{}}});
     std::deque<site_event> events;
-    if (auto grown = environment.changed_record()) events.emplace_back(*std::move(grown));
+    auto grown = environment.changed_record();
+    const bool has_decisions = grown && !grown->entries.empty();
     if (auto state = environment.changed_folder(
-            core_.members(), std::holds_alternative<site_events::host_ended>(event)))
+            core_.members(),
+            has_decisions || std::holds_alternative<site_events::host_ended>(event)))
       events.emplace_back(site_events::folder_read{*std::move(state)});
+    // The ledgers that a steward has reconciled come before the entry that says so.
+    if (grown) events.emplace_back(*std::move(grown));
     is_shown_ = is_shown_ && is_tick && events.empty();
     for (events.push_back(std::move(event)); !events.empty();) {
       auto effects = core_.step(std::move(events.front()), wall_now());

@@ -156,11 +156,14 @@ bool site_core::is_behind(const std::string& dataset) const {
 }
 
 void site_core::update_offer() {
+  record_gap_of_ledgers();
+  std::map<std::string, double> shares;
   site_offer offer{{}, folder_.parallel_runs, protocol_version, self_.version, folder_.catalogue};
   // Until the steward has looked, the hub must keep the head that shows the gap.
   if (!has_gap() && decided_ > 0)
     offer.record_head = record_claim{tree_.head(decided_), self_.history.spent()}.sign(*self_.key);
   for (const auto& [name, grant] : folder_.grants) {
+    if (grant.epsilon > 0) shares[name] = self_.history.spent_by(name);
     if (!name.empty())
       offer.projects[name] = {grant.datasets, grant.allow, grant.epsilon,
                               self_.history.spent_by(name)};
@@ -168,7 +171,7 @@ void site_core::update_offer() {
   for (const auto& [name, ledger] : folder_.ledgers) {
     const auto claimed = spending_.claimed(self_.name, name);
     if (!missing_steps(claimed, ledger).empty()) {
-      auto claim = spending_claim::sign(self_.name, name, ledger, *self_.key);
+      auto claim = spending_claim::sign(self_.name, name, ledger, *self_.key, shares);
       spending_message news{{claim.document}};
       spending_.add(std::move(claim));
       store("spending.json", as_text({{"claims", spending_.documents()}}));
@@ -178,7 +181,7 @@ void site_core::update_offer() {
                             is_behind(name) ? std::max(ledger.spent, claimed.spent) : ledger.spent};
     if (is_behind(name) && offer_.datasets[name] != offer.datasets[name]) {
       log(site_level::warning, "the privacy ledger of " + name +
-                                   " is behind what this site has signed; no private run starts "
+                                   " is behind what this site has signed; nothing runs "
                                    "until `starling site reconcile`");
     }
   }

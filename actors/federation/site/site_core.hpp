@@ -31,8 +31,8 @@ class site_core {
  public:
   explicit site_core(site_folder stored) : self_(std::move(stored)), spending_(self_.spending) {}
 
-  /// Returns what the owner must do, in order. The first events are `record_grown` and
-  /// `folder_read`.
+  /// Returns what the owner must do, in order. The first events are `folder_read` and
+  /// `record_grown`.
   [[nodiscard]] std::vector<site_effect> step(site_event event, wall_time now);
 
   /// Its offer and its latest runs.
@@ -128,6 +128,8 @@ class site_core {
   /// Has the run erased, perhaps again, and then confirms that to the hub.
   void confirm_deletion(const std::string& id, const json& request);
   void record_gap(const json& signed_head);
+  /// The other sites can show a restore that the hub has forgotten too.
+  void record_gap_of_ledgers();
   [[nodiscard]] bool has_gap() const { return self_.history.decisions().has_gap; }
   void apply_retention();
   void erase_deleted();

@@ -71,6 +71,21 @@ void site_core::record_gap(const json& signed_head) {
   reconcile_all(false);
 }
 
+void site_core::record_gap_of_ledgers() {
+  const auto shares = spending_.shares_at(self_.name, self_.members);
+  const auto lacks_share = [this](const auto& one) {
+    return one.second > self_.history.spent_by(one.first) + 1e-9;
+  };
+  const auto lacks_steps = [this](const auto& one) { return is_behind(one.first); };
+  if (!folder_.problem.empty() ||
+      (std::ranges::none_of(shares, lacks_share) &&
+       (has_gap() || std::ranges::none_of(folder_.ledgers, lacks_steps))))
+    return;
+  record(record_entry("gap", "", "", {{"spent", shares}}));
+  log(site_effects::log::level::error, gap_problem);
+  out_.emplace_back(site_effects::take_invitation{});
+}
+
 void site_core::hear(const deletion_message& deletion) {
   const auto request = deletion_request::read(deletion.document);
   const auto run = self_.history.of(request.run);

@@ -207,8 +207,7 @@ bool site_core::is_denied(local_run& run) {
     }
     if (std::max(signed_at, known.denied) <= known.lifted) return false;
     record("denial", run,
-           {{"by", "the site"},
-            {"reason", "this site has signed that, before its folder was restored"}});
+           {{"by", "the site"}, {"reason", "the reason was lost when the site was restored"}});
   }
   auto& decided = self_.decisions[id];
   if (decided.denied <= decided.lifted || decided.denied < signed_at) {

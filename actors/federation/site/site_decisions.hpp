@@ -27,8 +27,9 @@ struct site_decisions {
 };
 
 inline constexpr const char* gap_problem =
-    "the record lacks decisions that this site has signed, as after a restore; nothing runs until "
-    "`starling site reconcile`";
+    "the record lacks decisions that this site has signed, as after a restore; repeat your changes "
+    "since the "
+    "backup, and then run `starling site reconcile`; nothing runs until then";
 
 /// Whether a site that loses this entry might do what it must not.
 [[nodiscard]] bool is_decision(const json& entry);

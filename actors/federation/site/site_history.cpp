@@ -65,7 +65,7 @@ void site_history::add(const json& entry, wall_time time) {
 }
 
 void site_history::add_gap(const json& entry) {
-  gaps_.insert(entry.at("head").value("signature", ""));
+  if (entry.contains("head")) gaps_.insert(entry.at("head").value("signature", ""));
   for (const auto& one : entry.at("spent").items()) {
     const double lost = std::max(0.0, one.value().get<double>() - spent_[one.key()]);
     spent_[one.key()] += lost;

@@ -21,8 +21,21 @@ struct steward_arguments : code_approval {
 };
 using steward_command = subcommand<steward_arguments>;
 
+void print_held_runs(const site_history& history) {
+  auto runs = json::array();
+  for (const auto& run : history.runs()) {
+    if (!run.has_ended() && !run.deleted) runs.push_back(run);
+  }
+  print(std::string("Restored: ") + gap_problem + ".\n");
+  if (!runs.empty())
+    print("These runs wait; deny those that must not start:\n" + text_table(runs_table(runs)));
+}
+
 void print_pending(const steward_arguments& a) {
-  const auto groups = pending_groups(a.site(), decisions_of(a.site()));
+  site_record record(a.site());
+  record.follow();
+  if (record.decisions().has_gap) return print_held_runs(record.history());
+  const auto groups = pending_groups(a.site(), record.decisions());
   if (groups.empty())
     print(
         "No run awaits approval.\nIf a run waits for this site all the same, `starling site check` "

@@ -67,7 +67,7 @@ void protect_named_files(const CLI::App& program) {
   if (command->get_name() == "config") return;  // it knows whether the content changes
   for (const auto& output : outputs) {
     std::error_code missing;
-    if (!is_directory(output.path, missing) &&
+    if (command->get_name() != "decrypt" && !is_directory(output.path, missing) &&
         command->get_option_no_throw("--report") == nullptr &&
         exists(output.path.parent_path() / actors::manifest_file, missing))
       log_line("warning: " + output.path.string() +

@@ -64,6 +64,7 @@ class variable_check {
              !position_in(declared_.missing, cell(row));
     });
     for (const auto& [text, why] : read->causes) {
+      if (why.cause == run_cause::undeclared_missing_code) continue;  // the range decides here
       if (why.cause != run_cause::units_not_converted || declared_.unit.empty())
         found_.push_back({{why.cause, declared_.name}, text, read->rows});
     }

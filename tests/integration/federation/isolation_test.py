@@ -170,10 +170,11 @@ class Isolation(consortium.Consortium):
         self.environment.update(HOME=str(self.folder / "home"), NCCL_DEBUG="WARN", OWN="kept",
                                 LD_LIBRARY_PATH=f"{self.folder}/outside:{self.folder}")
         for wrong, said in (({"mounts": ["absent"]}, "does not exist"),
-                            ({"variables": ["A b"]}, "is no variable"),
                             ({"variables": ["UNSET"]}, "is not set here")):
             self.set_policy(**wrong)
             self.assertIn(said, self.call("site", "check", "north", status=1))
+        self.configure("north", variables=["A b"])  # an invalid policy is never recorded
+        self.assertIn("is no variable", self.call("site", "check", "north", status=1))
         self.set_policy(python="/usr/bin/python3")
         self.assertIn("cannot import edited", self.call("site", "check", "north", status=1))
         self.kill("north")

@@ -15,7 +15,7 @@ await page.click('#door button');
 await page.getByText(awaited).waitFor();
 await page.screenshot({ path, fullPage: true });
 const found = { errors, text: await page.innerText('main'), injected: await page.locator('u').count() };
-if (reason) await page.getByLabel('Reason').fill(reason);
+if (reason) await page.getByLabel('Reason').first().fill(reason);
 if (button) {
   await page.getByRole('button', { name: button }).click();
   await page.getByText(awaited).waitFor({ state: 'detached' });

@@ -8,7 +8,7 @@ import consortium
 from consortium import ROOT, THREE, until
 
 ENTER = ("press", "Enter")
-GRANT = {"allow": ["training", "code"], "approve": "automatic"}
+GRANT = {"allow": ["training", "statistics", "code"], "approve": "automatic"}
 
 
 class Pages(consortium.Consortium):
@@ -119,8 +119,8 @@ class Pages(consortium.Consortium):
         estimate = float((self.folder / "young.csv").read_text().splitlines()[2].split(",")[1])
         self.assertRegex(self.lab("compare", *runs),
                          rf"(?s)--where +age < 50 +age >= 50.*\nage +{estimate:.5g} ")
-        (opened, _), = self.work("hub", self.lab("token"), ("see", runs[0]), ("tab", runs[0]), ENTER,
-                                 ("see", "coefficients"), self.look("estimates"))
+        (opened, _), = self.work("hub", self.lab("token"), ("see", runs[0]), ("tab", runs[0]),
+                                 ENTER, ("see", "coefficients"), self.look("estimates"))
         self.assertRegex(opened, rf"(?s)pressure ~ age \+ weight.*{estimate:.5g}.*age < 50")
 
     def test_a_token_for_scraping_can_do_nothing_else(self):

@@ -42,6 +42,7 @@ class Record(consortium.Consortium):
         until(lambda: self.head_at_hub() > index)
         self.restore("north")
         self.assertRegex(self.call("site", "check", "north", status=1), "decisions +FAILED")
+        self.assertIn("serve the site first", self.call("site", "reconcile", "north", status=2))
         self.urls["north"] = self.serve("north")
         self.logged("north", "the record lacks decisions")
 
@@ -72,7 +73,7 @@ class Record(consortium.Consortium):
         self.assertEqual((len(self.record("north", "gap")),
                           [one["reason"] for one in self.record("north", "reconciliation")]),
                          (1, ["disk lost"]))
-        self.assertIn("that this one lacks", self.call("site", "log", "north"))
+        self.assertIn("that this folder lacks", self.call("site", "log", "north"))
         self.call("site", "approve", "north", again, "--steward=ben")
         self.ends(again)
         self.kill("north")
@@ -89,6 +90,25 @@ class Record(consortium.Consortium):
         self.assertIn("had epsilon 0", self.call("site", "reconcile", "north"))
         self.ends(self.submit("--project=heart", file="private.yaml"), "denied",
                   "north: with its earlier runs, the project would exceed its share")
+
+    def test_another_site_shows_a_restore_that_the_hub_has_forgotten(self):
+        self.with_heart(epsilon=3.5)
+        self.grant("south", {"heart": GRANT})
+        self.copy_north()
+        self.back_up("hub")
+        self.ends(self.submit("--project=heart", file="private.yaml"))
+        until(lambda: any("north" in file.read_text()
+                          for file in self.folder.glob("south/spending.json")))
+        for name in "north", "hub":
+            self.restore(name)
+        self.urls = {name: self.serve(name) for name in ("hub", "north")}
+        self.logged("north", "the record lacks decisions")
+        run = self.submit("--project=heart", "--sites=north,south", file="private.yaml")
+        until(lambda: run in self.call("site", "pending", "north"))
+        self.http(f"/api/v1/site/runs/{run}/approve", {}, at="north")
+        self.assertEqual(self.status, 403)
+        self.assertIn("has no stewards", self.call("site", "reconcile", "north"))
+        self.ends(run, "denied", "north: with its earlier runs, the project would exceed its share")
 
     def test_the_decisions_of_earlier_releases_move_into_the_record(self):
         self.unpack("projects")
@@ -137,10 +157,8 @@ class Record(consortium.Consortium):
         self.configure("west", {"path": "few.csv"}, minimum_sites=1)
         words = ("program", "run", *FORMULA, "--sit-out", "--data=patients", "--as=lab")
         said = self.call(*words, "--report=withheld", status=1)
-        self.assertIn("than a site's policy.minimum_sites: only north, south", said)
-        self.assertEqual(json.loads((self.folder / "withheld/results.json").read_text()).get(
-            "tables", {}), {})
-        self.assertFalse(list(self.folder.glob("withheld/coef*")))
+        self.assertIn("failed: north: fewer sites have contributed", said)
+        self.assertFalse(list(self.folder.glob("withheld/*")) + self.record("north", "release"))
         self.grant("south", {}, minimum_sites=2)
         self.assertIn("weight", self.call(*words))
 
@@ -169,7 +187,8 @@ class Record(consortium.Consortium):
         self.grant("north", {}, minimum_sites=1, more={"datasets": {
             "whole": {"path": str(DATA / "north.csv"), "epsilon": 3.5},
             "most": {"path": "most.csv", "epsilon": 10},
-            "one": {"path": "one.sql", "epsilon": 3.5}, "two": {"path": "two.sql", "epsilon": 3.5}}})
+            "one": {"path": "one.sql", "epsilon": 3.5},
+            "two": {"path": "two.sql", "epsilon": 3.5}}})
         for first, second in ("most", "most"), ("one", "two"):
             self.ends(self.submit(f"--data={first}", file="private.yaml"))
             self.ends(self.submit(f"--data={second}", file="private.yaml"), "denied", "of 3.5")

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """A site that cannot start threads or read its record. Usage: shortage_test.py STARLING"""
 import contextlib
+import os
 import resource
 import shutil
 

@@ -122,7 +122,8 @@ json hub::act_on_run(const caller& who, const std::string& rest, const std::stri
                            ? parse_object(body)
                            : json();
   if (!request.is_null() && !service_.find(id) && service_.deletion_of(id)) {
-    if (const auto known = own_deletion(who, id); known.request.is_null())
+    if (const auto known = own_deletion(who, id);
+        known.request.is_null() || known.researcher.empty())
       require_done(service_.command(hub_events::deletion_repeated{known, request}));
     return deletion_state(own_deletion(who, id));
   }

@@ -133,8 +133,10 @@ std::string entry_text(const json& entry) {
   if (type == "steward") return field("name") + ' ' + field("change") + ", by " + who;
   if (type == "migration") return "the decisions of an earlier release are taken into the record";
   if (type == "gap")
-    return "the site had signed a record of " + entry.at("entries").dump() +
-           " entries that this one lacks; approvals of runs and code, and the stewards' tokens, "
+    return "the site had signed " +
+           (entry.contains("entries") ? "a record of " + entry.at("entries").dump() + " entries"
+                                      : "spent privacy") +
+           " that this folder lacks; approvals of runs and code, and the stewards' tokens, "
            "end";
   if (type == "reconciliation")
     return who + " reconciles the site with what it had signed" + reason +

@@ -14,6 +14,7 @@
 #include "deploy/server/federation/site/sandbox_driver.hpp"
 #include "deploy/server/federation/site/site_data_driver.hpp"
 #include "deploy/server/federation/site/working_folder_driver.hpp"
+#include "messages/types/attributed_error.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy::federation {
@@ -217,8 +218,10 @@ json store_result(const member& self, const run_files& files, site_record& recor
         release_file(name, files.read(std::string("report/") + name));
     }
   } else if (is_first && may_leave(release::tables, terms)) {
-    const auto tables =
-        release_tables(programs::read_results(files.read("report/results.json")), terms);
+    const auto found = programs::read_results(files.read("report/results.json"));
+    const auto tables = release_tables(found, terms);
+    if (!tables.failure.empty() && found.failure.empty())
+      throw attributed_error<std::runtime_error>({run_cause::too_few_contributors}, tables.failure);
     for (const auto& [name, content] : results_files(tables)) release_file(name, content);
   } else if (is_first && may_leave(release::files, terms)) {
     for (const auto& file : files_in(folder / "out"))

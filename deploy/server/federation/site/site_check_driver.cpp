@@ -57,8 +57,8 @@ site_finding connection_finding(const member& self, const std::exception& error)
                                             self.url + ", or set https_proxy"};
 }
 
-/// Returns the head of the site's record that the hub has; null if it has none, or does not answer.
-json check_hub(const member& self, check_list& list) {
+/// Returns whether it answers.
+bool check_hub(const member& self, check_list& list) {
   std::int64_t offset = 0;
   try {
     const auto time = hub_client(self).ask("GET", "time").at("milliseconds").get<std::int64_t>();
@@ -66,23 +66,19 @@ json check_hub(const member& self, check_list& list) {
     list.findings.push_back({"connection", self.url + " answers"});
   } catch (const std::exception& error) {
     list.findings.push_back(connection_finding(self, error));
-    return nullptr;
+    return false;
   }
   list.findings.push_back({"certificate", "the hub's is valid"});
   list.findings.push_back(
       {"clock", std::to_string(offset) + " s from the hub's",
        std::abs(offset) < 30 ? "" : "synchronise both clocks, for example with NTP"});
-  json signed_head;
   list.add("membership", "ask the federation's authority to admit this site, or for a new ticket",
            [&] {
-             const auto known = hub_client(self).ask("GET", "sites");
-             const auto members = roster::read(known.at("roster"), self.authority);
-             for (const auto& site : known.at("sites")) {
-               if (site.at("name") == self.name) signed_head = site.value("record_head", json());
-             }
+             const auto members =
+                 roster::read(hub_client(self).ask("GET", "sites").at("roster"), self.authority);
              return self.name + " is in roster " + std::to_string(members.version);
            });
-  return signed_head;
+  return true;
 }
 
 void check_record(const member& self, const json& signed_head, check_list& list) {
@@ -264,7 +260,7 @@ void check_variables(const std::string& name, const site_dataset& data,
 
 std::vector<site_finding> check_site(const member& self, const std::string& study) {
   check_list list;
-  const auto signed_head = check_hub(self, list);
+  const auto signed_head = check_hub(self, list) ? record_head_at_hub(self) : json();
   site_file file;
   list.add("policy", "edit " + (self.folder / "site.yaml").string(), [&] {
     file = read_site_file(self);

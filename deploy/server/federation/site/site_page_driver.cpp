@@ -21,6 +21,8 @@ steward_act act_of_request(const site_decisions& decisions, const http_request& 
   if (is_shared && request.method == "POST" && !decisions.stewards.empty())
     throw http_error(403, "not_a_steward",
                      "this site has stewards, who decide with their own tokens");
+  if (request.method == "POST" && decisions.has_gap)
+    throw http_error(403, "not_a_steward", gap_problem);
   return {name, is_shared ? "the site's token" : "their token",
           request.body.empty() ? "" : parse_object(request.body).value("reason", "")};
 }

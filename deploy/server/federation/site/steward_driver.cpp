@@ -92,11 +92,24 @@ json pending_runs(const member& self) {
 
 }  // namespace
 
+json record_head_at_hub(const member& self) try {
+  const auto known = hub_client(self).ask("GET", "sites");
+  for (const auto& site : known.at("sites")) {
+    if (site.at("name") == self.name) return site.value("record_head", json());
+  }
+  return nullptr;
+} catch (const std::runtime_error&) {
+  return nullptr;
+}
+
 names reconcile_site(const member& self, const steward_act& act) {
   auto fields = act.fields();
   site_record record(self);
   record.follow();
   const auto decisions = record.decisions();
+  require(decisions.has_gap || record.gap_entry(record_head_at_hub(self)).is_null(),
+          "the record lacks decisions that the hub knows of; serve the site first, so that it "
+          "learns what it has signed");
   auto lines = reconcile_ledgers(self);
   if (lines.empty() && !decisions.has_gap) return {};
   fields["ledgers"] = lines;
@@ -105,13 +118,12 @@ names reconcile_site(const member& self, const steward_act& act) {
   erase_unapproved_code(self, record.decisions());
   lines.emplace_back(
       "The gap in the record is closed, and the projects' shares count what the site had signed.\n"
-      "Code and waiting runs need a new approval" +
-      std::string(decisions.stewards.empty()
-                      ? "."
-                      : ", and each steward a new token from `starling site steward add`.") +
-      "\nRepeat your changes since the backup: to site.yaml, and with `site deny`, `site delete` "
-      "and "
-      "`site steward remove`.");
+      "Runs that the policy approves automatically start now. Other runs, and all code, need a new "
+      "approval.");
+  lines.emplace_back(decisions.stewards.empty()
+                         ? "The site has no stewards, so its shared token can decide. If it had "
+                           "some, run `starling site steward add`."
+                         : "Give each steward a new token, with `starling site steward add`.");
   return lines;
 }
 
@@ -214,6 +226,7 @@ void decide(const member& self, const std::string& run, bool approve, const stew
   site_record record(self);
   const auto history = read_history(self, record);
   const auto& decisions = history.decisions();
+  require(!approve || !decisions.has_gap, gap_problem);
   auto found = pending_groups(self, decisions);
   for (const auto& one : pending_runs(self)) found[one.at("id")].assign(1, one);
   for (const auto& one : history.runs()) {

@@ -33,6 +33,8 @@ struct steward_act {
   [[nodiscard]] json fields() const;
 };
 
+/// Null if the hub has none, or does not answer.
+json record_head_at_hub(const member& self);
 /// After a restore: adds to the ledgers the steps that the site has signed and they lack, and
 /// closes a gap in the record. Returns what it has done, and what is left to the steward.
 names reconcile_site(const member& self, const steward_act& act);
