@@ -25,6 +25,9 @@ simulated_federation::simulated_federation(std::uint64_t seed, removed_guard rem
     : random_(messages::substream(seed, "federation")),
       rights_random_(messages::substream(seed, "rights")),
       record_random_(messages::substream(seed, "records")),
+      last_round_crash_odds_(messages::substream(seed, "last round") % 4 == 0 ? 2 : 12),
+      // Where many crash in the last round, the budget does not allow repeating it.
+      budget_steps_(last_round_crash_odds_ == 2 ? rounds : 20),
       removed_(removed),
       sites_(3 + random_.below(3)) {
   auto next_key = [count = std::uint64_t{0}]() mutable {

@@ -17,7 +17,6 @@ class simulated_federation {
  private:
   using key_pointer = std::shared_ptr<const messages::identity>;
   static constexpr std::uint64_t rounds = 6;
-  static constexpr std::uint64_t budget_steps = 20;
   static constexpr std::size_t smallest_cell = 5;
   static constexpr const char* secret_cell = "Jane Doe";
   static constexpr wall_time midnight = 86'400'000;  ///< The project `brief` ends then.
@@ -155,6 +154,8 @@ class simulated_federation {
   messages::random_source random_;
   messages::random_source rights_random_;
   messages::random_source record_random_;
+  std::uint64_t last_round_crash_odds_;  ///< One site in so many crashes there.
+  std::uint64_t budget_steps_;
   std::uint64_t decisions_ = 0;
   std::uint64_t hub_disk_faults_ = 0;
   std::set<std::string> hindered_;  ///< The projects and runs that have lost a right at some time.

@@ -82,7 +82,7 @@ void simulated_federation::close_round(submitted_run& run,
       known = std::max(known, run.known_steps[site->name][other->name]);
     check(site->disk.steps >= known, federation_invariant::budget_kept,
           site->name + " spends privacy, though others know that its ledger is behind");
-    if (site->disk.steps == budget_steps || site->disk_is_full)
+    if (site->disk.steps >= budget_steps_ || site->disk_is_full)
       return end_host(*site, id,
                       site->disk_is_full ? run_cause::disk_full : run_cause::budget_spent);
   }
@@ -106,7 +106,7 @@ void simulated_federation::close_round(submitted_run& run,
     if (round < rounds) {
       if (!site->disk_is_full) site->disk.runs[id].checkpoint = round;
       step_site(*site, site_events::host_progressed{own.order.task, own.seen});
-    } else if (random_.below(12) == 0 && has_faults_) {
+    } else if (random_.below(last_round_crash_odds_) == 0 && has_faults_) {
       if (random_.below(2) == 0 && !site->disk_is_full) site->disk.runs[id].report = report;
       crash_site(*site);
     } else {

@@ -62,7 +62,7 @@ void simulated_federation::step_site(simulated_site& site, site_event event) {
   folder.parallel_runs = 2;
   folder.grants = grants_of(site);
   folder.policy = std::to_string(site.disk.policy);
-  folder.budgets = {{"patients", std::sqrt(budget_steps)}};
+  folder.budgets = {{"patients", std::sqrt(budget_steps_)}};
   auto& ledger = folder.ledgers["patients"];
   if (site.disk.steps > 0) ledger = {std::sqrt(site.disk.steps), {{1, 1, site.disk.steps}}};
   if (!site.has_file) folder.missing_files = {"patients"};

@@ -145,7 +145,9 @@ class Projects(consortium.Consortium):
         for site in THREE[:2]:
             self.kill(site)
             shutil.rmtree(self.folder / site / "record")
-        self.kill("hub")  # it must not know better
+        self.kill("hub")
+        for file in self.folder.glob("*/spending.json"):  # nobody must know better
+            file.unlink()
         with contextlib.closing(sqlite3.connect(self.folder / "hub/federation.sqlite")) as store:
             store.executescript("DELETE FROM offers")
         self.serve("hub")

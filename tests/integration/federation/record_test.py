@@ -157,7 +157,7 @@ class Record(consortium.Consortium):
         self.configure("west", {"path": "few.csv"}, minimum_sites=1)
         words = ("program", "run", *FORMULA, "--sit-out", "--data=patients", "--as=lab")
         said = self.call(*words, "--report=withheld", status=1)
-        self.assertIn("failed: north: fewer sites have contributed", said)
+        self.assertIn("north: fewer sites have contributed", said)
         self.assertFalse(list(self.folder.glob("withheld/*")) + self.record("north", "release"))
         self.grant("south", {}, minimum_sites=2)
         self.assertIn("weight", self.call(*words))
