@@ -14,7 +14,7 @@ struct deletion_request {
 
   /// The name that has or had the signer's key; empty if there is none.
   [[nodiscard]] std::string author(const roster& members) const;
-  /// Rejects a signer who has not shared the run at any time since it was `submitted`. The hub has
+  /// Rejects a signer who has not shared the run at any time since `submitted`. The hub has
   /// judged the request when it was made, and its author may have left since.
   void require_right(const roster& members, const std::string& project_name,
                      const std::string& owner, wall_time submitted) const;

@@ -225,7 +225,9 @@ class hub_actor : public hub_handle::base {
     replies_.emplace_back(std::move(missed));
   }
   void carry_out(const hub_effects::erase_run& one) {
+    const bool was_unknown = !store_->deletion_of(one.run.id) && !stored_run(one.run.id);
     store_->erase({one.run}, core_.queue().runs);
+    replies_.emplace_back(hub_events::run_erased{one.run.id, was_unknown});
   }
   void carry_out(const hub_effects::merge_roster& one) {
     if (auto changed = services_.changed_roster(one.document))

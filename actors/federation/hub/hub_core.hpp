@@ -57,6 +57,11 @@ struct deletion_repeated {
 struct runs_stored {
   std::string problem;  ///< Empty: they are on the disk.
 };
+/// Answers `erase_run` if that has succeeded.
+struct run_erased {
+  std::string run;
+  bool was_unknown = false;  ///< The store had neither the run nor its deletion.
+};
 /// Answers `look_up_results`: the runs whose result from this site the store lacks.
 struct results_missed {
   std::string site;
@@ -72,8 +77,8 @@ using hub_event =
     std::variant<hub_events::site_joined, hub_events::site_left, hub_events::message_heard,
                  hub_events::message_malformed, hub_events::roster_changed,
                  hub_events::plans_submitted, hub_events::run_commanded, hub_events::runs_stored,
-                 hub_events::results_missed, hub_events::time_passed,
-                 hub_events::deletion_repeated>;
+                 hub_events::results_missed, hub_events::time_passed, hub_events::deletion_repeated,
+                 hub_events::run_erased>;
 
 namespace hub_effects {
 
@@ -153,6 +158,7 @@ class hub_core {
   struct session {
     std::uint64_t number = 0;
     std::string peer;
+    finished_message listed{};  ///< The runs that it had when it connected.
   };
 
   explicit hub_core(hub_folder stored);
@@ -179,7 +185,8 @@ class hub_core {
   void on(const hub_events::deletion_repeated& repeated);
   void on(const hub_events::runs_stored& stored);
   void on(const hub_events::results_missed& missed);
-  void on(hub_events::time_passed /*tick*/) {}
+  void on(const hub_events::run_erased& erased);
+  void on(hub_events::time_passed tick);
 
   void hear(const std::string& site, const roster_message& rosters);
   void hear(const std::string& site, const spending_message& spending);
@@ -190,7 +197,7 @@ class hub_core {
   void stop(run_record& run, const std::string& why);
   void erase(const hub_events::run_commanded& command);
   /// Also passes a request on to the sites that have not confirmed it.
-  void erase(deleted_run run);
+  void erase(const deleted_run& run);
   void take_receipt(const std::string& site, const receipt_message& message,
                     const std::optional<run_record>& stored);
 
@@ -210,6 +217,8 @@ class hub_core {
   std::uint64_t rejected_ = 0;
   bool storing_ = false;
   bool owes_answer_ = false;
+  std::map<std::string, deleted_run> unerased_;  ///< Until the store has taken them.
+  wall_time erase_again_at_ = 0;
   names unacknowledged_;  ///< Submitted, and not stored yet.
   wall_time now_ = 0;
   std::vector<hub_effect> out_;

@@ -1,5 +1,7 @@
 #include "actors/federation/hub/hub_core.hpp"
 
+#include <algorithm>
+
 namespace starling::actors::federation {
 
 // The deletion of runs, and the sites' receipts.
@@ -33,7 +35,7 @@ void hub_core::erase(const hub_events::run_commanded& command) {
       hub_effects::log::level::info,
       "run " + short_id(id) + ": deleted by " + (command.by.empty() ? "the operator" : command.by),
       id});
-  erase(std::move(run));
+  erase(run);
 }
 
 void hub_core::on(const hub_events::deletion_repeated& repeated) {
@@ -47,11 +49,35 @@ void hub_core::on(const hub_events::deletion_repeated& repeated) {
        roster_.members) {  // without the plan, any site may have the run
     if (run.researcher.empty() && entry.role == "site") run.receipts[name];
   }
-  erase(std::move(run));
+  erase(run);
 }
 
-void hub_core::erase(deleted_run run) {
-  out_.emplace_back(hub_effects::erase_run{run});
+void hub_core::on(const hub_events::run_erased& erased) {
+  unerased_.erase(erased.run);
+  if (!erased.was_unknown) return;
+  // Without its plan, only their own lists say which other sites have it.
+  for (const auto& [site, one] : sessions_) {
+    if (std::ranges::count(one.listed.runs, erased.run) +
+            std::ranges::count(one.listed.others, erased.run) >
+        0)
+      out_.emplace_back(hub_effects::look_up_results{site, {}, {erased.run}});
+  }
+}
+
+void hub_core::on(hub_events::time_passed /*tick*/) {
+  constexpr wall_time erase_again_after = 5000;
+  if (now_ < erase_again_at_) return;
+  erase_again_at_ = now_ + erase_again_after;
+  for (const auto& entry : unerased_) out_.emplace_back(hub_effects::erase_run{entry.second});
+}
+
+void hub_core::erase(const deleted_run& run) {
+  auto& pending = unerased_.try_emplace(run.id, run).first->second;
+  if (pending.request.is_null()) pending.request = run.request;
+  for (const auto& [site, receipt] : run.receipts) {
+    if (auto& known = pending.receipts[site]; known.is_null()) known = receipt;
+  }
+  out_.emplace_back(hub_effects::erase_run{pending});
   for (const auto& [site, receipt] : run.receipts) {
     const auto offer = queue_.offers.find(sessions_.contains(site) ? sessions_.at(site).peer : "");
     if (!run.request.is_null() && receipt.is_null() && offer != queue_.offers.end() &&
@@ -80,7 +106,7 @@ void hub_core::take_receipt(const std::string& site, const receipt_message& mess
   auto run = stored ? deleted_run::of(stored->plan, message.request)
                     : deleted_run{request.run, message.request};
   run.receipts[site] = message.receipt;
-  erase(std::move(run));
+  erase(run);
 }
 
 }  // namespace starling::actors::federation

@@ -103,6 +103,7 @@ void hub_core::hear(const std::string& site, run_status status) {
 }
 
 void hub_core::hear(const std::string& site, const finished_message& finished) {
+  sessions_.at(site).listed = finished;
   auto ids = finished.runs;
   std::erase_if(ids, [this](const auto& id) { return queue_.find(id) != nullptr; });
   out_.emplace_back(

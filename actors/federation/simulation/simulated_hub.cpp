@@ -117,6 +117,9 @@ void simulated_federation::carry_out(const hub_effect& effect, std::vector<hub_e
   } else if (hub_process_.disk_is_full) {
     return;
   } else if (const auto* erased = std::get_if<hub_effects::erase_run>(&effect)) {
+    const auto& id = erased->run.id;
+    replies.emplace_back(hub_events::run_erased{
+        id, !hub_disk_.runs.contains(id) && !hub_disk_.deleted.contains(id)});
     erase(erased->run);
   } else if (const auto* offer = std::get_if<hub_effects::store_offer>(&effect)) {
     hub_disk_.offers[offer->peer] = offer->offer;

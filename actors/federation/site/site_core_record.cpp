@@ -90,10 +90,13 @@ void site_core::hear(const deletion_message& deletion) {
   const auto request = deletion_request::read(deletion.document);
   const auto run = self_.history.of(request.run);
   if (!run.id.empty() && run.deletion.is_null()) {
-    request.require_right(self_.members, run.project, run.researcher, run.submitted);
-    delete_run(run.id, {{"by", request.author(self_.members)},
-                        {"reason", request.reason},
-                        {"request", deletion.document}});
+    // A restored hub may have ordered the run after its author had left, so any time counts.
+    // Without a recorded request, the site has neither the plan nor a result.
+    const auto author = request.author(self_.members);
+    request.require_right(self_.members, run.researcher.empty() ? "" : run.project,
+                          run.researcher.empty() ? author : run.researcher, 0);
+    delete_run(run.id,
+               {{"by", author}, {"reason", request.reason}, {"request", deletion.document}});
   }
   // A run that is not in the record has no files, unless it is about to be.
   if (!run.id.empty() || !runs_.contains(request.run))

@@ -19,6 +19,11 @@ TEST_CASE("federation simulation: results and removals outlast a full disk and a
     CHECK_MESSAGE(simulate_federation(seed).violations.empty(), seed);
 }
 
+TEST_CASE("federation simulation: a deletion outlasts a hub's full disk and its restore") {
+  for (const std::uint64_t seed : {615U, 743U, 942U, 1183U, 1279U, 1298U})
+    CHECK_MESSAGE(simulate_federation(seed).violations.empty(), seed);
+}
+
 TEST_CASE("federation simulation: each invariant fails without its guard" *
           doctest::test_suite("slow")) {
   using enum federation_invariant;
