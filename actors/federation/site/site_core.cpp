@@ -177,7 +177,7 @@ void site_core::update_offer() {
       store("spending.json", as_text({{"claims", spending_.documents()}}));
       if (hub_protocol_ >= 2) send(std::move(news));
     }
-    offer.datasets[name] = {folder_.budgets[name],
+    offer.datasets[name] = {folder_.without_own_budget.contains(name) ? 0 : folder_.budgets[name],
                             is_behind(name) ? std::max(ledger.spent, claimed.spent) : ledger.spent};
     if (is_behind(name) && offer_.datasets[name] != offer.datasets[name]) {
       log(site_level::warning, "the privacy ledger of " + name +

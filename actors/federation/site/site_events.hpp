@@ -46,7 +46,8 @@ struct folder_state {
   std::string policy;   ///< The text of site.yaml.
   std::string problem;  ///< While site.yaml is invalid, no run starts.
   std::size_t parallel_runs = 0;
-  std::map<std::string, double> budgets;  ///< By data set; 0: none.
+  std::map<std::string, double> budgets;     ///< By data set; 0: none.
+  std::set<std::string> without_own_budget;  ///< Theirs is that of a ledger that they share.
   std::map<std::string, ledger_state> ledgers;
   std::set<std::string> missing_files;  ///< By data set.
   site_grants grants;

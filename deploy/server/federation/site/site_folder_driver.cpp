@@ -57,7 +57,11 @@ void folder_watch::read_policy() try {
   state_.budgets.clear();
   state_.ledgers.clear();
   ledgers_due_ = {};
-  for (const auto& [name, data] : file_.datasets) state_.budgets[name] = data.epsilon;
+  state_.without_own_budget.clear();
+  for (const auto& [name, data] : file_.datasets) {
+    state_.budgets[name] = data.epsilon;
+    if (data.epsilon == 0) state_.without_own_budget.insert(name);
+  }
   if (file_.direct != direct_) log_("", 0, "warning: a change of `direct` applies after a restart");
   for (const auto& [name, data] : file_.datasets) {
     if (!fs::exists(self_.folder / "ledgers")) break;
