@@ -127,21 +127,17 @@ std::size_t contributors_in(const json& record) {
   }));
 }
 
-/// Returns whether it has withheld them. Results that name no sites have failed already.
-bool withhold_if_of_few_sites(programs::program_results& results, std::size_t minimum_sites) {
-  const auto fact = std::ranges::find_if(results.facts,
-                                         [](const auto& one) { return one.first == "site_names"; });
-  const auto* sites =
-      fact == results.facts.end() ? nullptr : std::get_if<std::string>(&fact->second);
-  if (sites == nullptr ||
-      static_cast<std::size_t>(std::ranges::count(*sites, ',')) + 1 >= minimum_sites)
-    return false;
-  results.failure =
-      "fewer sites have contributed than a site's policy.minimum_sites: only " + *sites;
+/// Results without contributors have failed already, or are of a program that is not bundled.
+bool has_too_few_sites(const programs::program_results& results, const release_terms& terms) {
+  return results.contributors > 0 && results.contributors < terms.minimum_sites;
+}
+
+void withhold_tables(programs::program_results& results) {
+  results.failure = "fewer sites have contributed than a site's policy.minimum_sites: only " +
+                    std::to_string(results.contributors);
   results.facts.clear();
   results.tables.clear();
   results.warnings.clear();
-  return true;
 }
 
 /// Those of training are left out: nobody knows of how many rows they are.
@@ -268,23 +264,23 @@ programs::program_results release_tables(programs::program_results results,
   // The first site knows only its own factors. Each site signs them with its result.
   const auto is_factors = [](const auto& one) { return one.name == programs::unit_factors_table; };
   std::erase_if(results.tables, is_factors);
-  if (results.analyses.empty()) withhold_if_of_few_sites(results, terms.minimum_sites);
+  if (results.analyses.empty() && has_too_few_sites(results, terms)) withhold_tables(results);
   names withheld;
   for (auto& one : results.analyses) {
     std::erase_if(one.tables, is_factors);
     // A validation has the coefficients of its model.
     const bool lacks_model =
         std::ranges::count(withheld, programs::option_text(one.options, "model")) > 0;
+    if (!lacks_model && !has_too_few_sites(one, terms)) continue;
+    for (const auto& line : programs::warnings_in_study(one)) std::erase(results.warnings, line);
     if (lacks_model) {
       one = {
           .program = one.program, .failure = "its model has no result", .analysis = one.analysis};
-    } else if (!withhold_if_of_few_sites(one, terms.minimum_sites)) {
-      continue;
+    } else {
+      withhold_tables(one);
     }
     withheld.push_back(one.analysis);
-    std::erase_if(results.warnings,
-                  [&](const auto& warning) { return warning.starts_with(one.analysis + ": "); });
-    results.warnings.push_back(one.analysis + " has no result: " + one.failure);
+    for (auto& line : programs::warnings_in_study(one)) results.warnings.push_back(std::move(line));
   }
   return results;
 }

@@ -153,6 +153,7 @@ void interpret_analysis(const bundled_program& program, const program_outputs& o
       program.record == nullptr ? std::vector<std::string>() : report_sites(outputs, sites);
   results.warnings.insert(results.warnings.end(), sites.warnings.begin(), sites.warnings.end());
   results.failure = sites.failure;
+  results.contributors = sites.contributors;
   if (results.failure.empty()) interpret_with_sites(program, outputs, absent, results);
   results.facts.insert(results.facts.end(), sites.facts.begin(), sites.facts.end());
 }

@@ -102,9 +102,10 @@ program_results results_of(const optimizers::onnx_file& file, const program_outp
   const auto& program = find_bundled(origin.name);
   program_results results{origin.name, complete_options(program.options, origin.options)};
   interpret_analysis(program, outputs, results);
-  const auto is_names = [](const auto& fact) { return fact.first == "site_names"; };
-  if (!outputs.sites.empty() && std::ranges::none_of(results.facts, is_names))
+  if (!outputs.sites.empty() && results.contributors == 0) {
+    results.contributors = outputs.sites.size();
     results.facts.emplace_back("site_names", messages::listed(outputs.sites));
+  }
   return results;
 }
 

@@ -137,9 +137,7 @@ void interpret_study(const program_outputs& outputs, program_results& results) {
     }
     if (results.options.contains("variables"))
       own.options["variables"] = results.options["variables"];  // for `predict`
-    for (const auto& warning : own.warnings) results.warnings.push_back(one.name + ": " + warning);
-    if (!own.failure.empty())
-      results.warnings.push_back(one.name + " has no result: " + own.failure);
+    for (auto& line : warnings_in_study(own)) results.warnings.push_back(std::move(line));
     results.analyses.push_back(std::move(own));
   }
 }

@@ -73,6 +73,15 @@ std::vector<double> program_outputs::numbers(const std::string& name, std::size_
   return values_of(found->second);
 }
 
+std::vector<std::string> warnings_in_study(const program_results& analysis) {
+  std::vector<std::string> lines;
+  lines.reserve(analysis.warnings.size() + 1);
+  for (const auto& warning : analysis.warnings) lines.push_back(analysis.analysis + ": " + warning);
+  if (!analysis.failure.empty())
+    lines.push_back(analysis.analysis + " has no result: " + analysis.failure);
+  return lines;
+}
+
 std::string number_text(double value) {
   std::array<char, 32> digits{};
   auto* const end = digits.data() + digits.size();

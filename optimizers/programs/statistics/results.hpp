@@ -38,6 +38,7 @@ struct program_results {
   std::vector<program_results> analyses{};  ///< Of a study.
   std::string analysis{};                   ///< Its name in a study.
   reader_version reader = latest_reader;    ///< Of the sites' tables; unspecified: it is unknown.
+  std::size_t contributors = 0;             ///< The sites whose rows count; 0: it is unknown.
 
   /// Throws: std::invalid_argument if there is none of that name.
   [[nodiscard]] const result_table& table(std::string_view name) const;
@@ -59,6 +60,9 @@ struct program_outputs {
   /// Those whose names have this prefix, without it.
   [[nodiscard]] program_outputs below(const std::string& prefix) const;
 };
+
+/// The lines that one of its analyses adds to the warnings of a study.
+std::vector<std::string> warnings_in_study(const program_results& analysis);
 
 /// The shortest text that reads back as the same number; whole numbers have no exponent.
 std::string number_text(double value);

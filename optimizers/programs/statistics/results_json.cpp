@@ -76,7 +76,11 @@ program_results results_from_json(const results_json& json) {
         key == "warnings" || key == "failure" || key == optimizers::reader_key) {
       continue;
     }
-    if (key == "analyses") {
+    if (key == "contributors") {
+      if (!item.value().is_number_unsigned())
+        throw std::invalid_argument("its `contributors` is not a number of sites");
+      results.contributors = item.value().get<std::size_t>();
+    } else if (key == "analyses") {
       for (const auto& one : item.value().items())
         results.analyses.emplace_back(results_from_json(one.value())).analysis = one.key();
     } else if (item.value().is_array()) {
@@ -101,6 +105,7 @@ std::string to_json(const program_results& results) {
   if (!results.failure.empty()) json["failure"] = results.failure;
   if (results.reader != reader_version::unspecified)
     json[optimizers::reader_key] = static_cast<int>(results.reader);
+  if (results.contributors > 0) json["contributors"] = results.contributors;
   for (const auto& [name, cell] : results.facts) json[name] = cell_as_json(cell);
   for (const auto& table : results.tables) json[table.name] = table_as_json(table);
   for (const auto& one : results.analyses)

@@ -98,6 +98,7 @@ std::vector<std::string> report_sites(const program_outputs& outputs, program_re
                                     ? ", which would withhold or merge cells of its tables"
                                     : ", for too few rows in a cell, or none with all values"));
   }
+  results.contributors = present.size();
   results.facts.emplace_back("site_names", messages::listed(present));
   if (!absent.empty()) results.facts.emplace_back("sites_sitting_out", messages::listed(absent));
   return absent;

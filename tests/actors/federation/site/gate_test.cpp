@@ -30,22 +30,23 @@ fed::release_terms terms_of(fed::run_kind kind, bool is_private = false) {
 }  // namespace
 
 TEST_CASE("gate: an analysis of too few sites is withheld, with its validation and its warnings") {
-  const auto analysis = [](const char* name, const char* sites, const char* model = "") {
+  const auto analysis = [](const char* name, std::size_t sites, const char* model = "") {
     return programs::program_results{.options = {{"model", {model}}},
-                                     .facts = {{"rows", 7.0}, {"site_names", sites}},
+                                     .facts = {{"rows", 7.0}},
                                      .tables = {{"coefficients", {"estimate"}, {{0.5}}}},
-                                     .analysis = name};
+                                     .warnings = {"7 rows"},
+                                     .analysis = name,
+                                     .contributors = sites};
   };
   const auto terms = terms_of(fed::run_kind::statistics);
-  CHECK(fed::release_tables(analysis("", "a, b"), terms).tables.size() == 1);
-  const auto alone = fed::release_tables(analysis("", "a"), terms);
-  CHECK((alone.tables.empty() && alone.facts.empty() && alone.failure.ends_with("only a")));
+  CHECK(fed::release_tables(analysis("", 2), terms).tables.size() == 1);
+  const auto alone = fed::release_tables(analysis("", 1), terms);
+  CHECK((alone.tables.empty() && alone.facts.empty() && alone.failure.ends_with("only 1")));
 
-  const auto study =
-      fed::release_tables({.warnings = {"rare: 7 rows", "all: 7 rows"},
-                           .analyses = {analysis("rare", "a"), analysis("all", "a, b"),
-                                        analysis("test", "a, b", "rare")}},
-                          terms);
+  const auto study = fed::release_tables(
+      {.warnings = {"rare: 7 rows", "all: 7 rows"},
+       .analyses = {analysis("rare", 1), analysis("all", 2), analysis("test", 2, "rare")}},
+      terms);
   CHECK((study.analyses[0].tables.empty() && study.analyses[2].tables.empty()));
   CHECK(study.analyses[1].tables.size() == 1);
   CHECK((study.warnings.size() == 3 && study.warnings[0] == "all: 7 rows"));
