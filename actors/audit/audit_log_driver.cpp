@@ -53,8 +53,9 @@ audit_log::audit_log(audit_log_options options)
     if (options_.resumes || !options_.hosts.empty()) continue_earlier_log();
   }
   if (!options_.hosts.empty()) {
-    cosigning_.emplace(cosigning::options{options_.hosts.size(), origin_, period_},
-                       *options_.signer.key, tree_, heads_);
+    cosigning_.emplace(
+        cosigning::options{options_.hosts.size(), origin_, period_, options_.is_restored},
+        *options_.signer.key, tree_, heads_);
   }
   if (options_.simulated) return;
   const auto give_up = [this](const std::exception_ptr& problem) {
@@ -87,7 +88,7 @@ void audit_log::continue_earlier_log() {
                            earlier->heads.own.note.origin.starts_with(origin_start(signer)) &&
                            (signer.one_time || earlier->heads.own.key == signer.key->public_key());
   const bool is_over = earlier && earlier->succeeded && !options_.resumes;
-  if (same_author && !is_over) {
+  if (same_author && !is_over && !options_.is_restored) {
     heads_ = std::move(earlier->heads);
     origin_ = heads_.own.note.origin;
     kept_bytes_ = earlier->bytes;
@@ -97,6 +98,7 @@ void audit_log::continue_earlier_log() {
   tree_ = {};
   if (is_over) return;
   backup_id_ = origin_.substr(origin_.size() - 8);
+  if (options_.is_restored) return;
   report(path.string() +
          " is not continued: " + (earlier ? "another key has signed it" : earlier.error()) +
          "; a copy is kept as audit-log.before-" + backup_id_ + ".jsonl");

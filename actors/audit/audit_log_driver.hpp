@@ -30,6 +30,8 @@ struct audit_log_options {
   std::shared_ptr<log_storage> simulated{};
   /// Gets what another host's log is accused of, in place of `on_problem`. On any thread.
   std::function<void(const std::string& host, const std::string& finding)> on_finding{};
+  /// The directory is from a backup. To continue its log would sign a second history.
+  bool is_restored = false;
 };
 
 /// The audit log of one process. Safe to use from any thread. Appending never waits for the disk

@@ -20,7 +20,7 @@ inline constexpr std::size_t cosign_message_bytes_max = 16384;
 /// See docs/protocols/cosigning.md.
 struct cosign_message {
   enum kind : std::uint8_t {
-    hello,     ///< The sender has a log; `text` is its origin.
+    hello,     ///< The sender has a log; `text` is its origin. `size` 1: after a restore.
     known,     ///< The witness has cosigned `size` records of it.
     request,   ///< `text` is a signed head, and `proof` leads to it from `size` records.
     cosigned,  ///< `text` is that head with the witness's cosignature.

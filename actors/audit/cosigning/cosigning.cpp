@@ -14,6 +14,7 @@ void append_bounded(std::vector<Entry>& list, Entry entry) {
 }
 
 constexpr std::size_t origin_bytes_max = 128;
+constexpr std::uint64_t hello_after_restore = 1;
 
 }  // namespace
 
@@ -24,7 +25,11 @@ cosigning::cosigning(options how, const messages::signing_pair& key,
 std::optional<cosign_message> cosigning::connected(std::size_t host) {
   peers_[host].as_witness = {};
   if (options_.origin.empty()) return std::nullopt;
-  return cosign_message{cosign_message::hello, 0, options_.origin};
+  return hello();
+}
+
+cosign_message cosigning::hello() const {
+  return {cosign_message::hello, options_.is_restored ? hello_after_restore : 0, options_.origin};
 }
 
 void cosigning::lost(std::size_t host) {
@@ -47,7 +52,11 @@ cosigning::response cosigning::receive(std::size_t host, const messages::verific
   auto& from = peers_[host];
   switch (message.what) {
     case cosign_message::hello: {
-      from.as_author.will_ask = true;
+      // A second log is never cosigned. A host that admits to it has signed nothing false.
+      const auto& cosigned = from.as_author.origin;
+      const bool is_second = !cosigned.empty() && cosigned != message.text;
+      from.as_author.will_ask = !(is_second && message.size == hello_after_restore);
+      if (!from.as_author.will_ask) return {cosign_message{cosign_message::rejected}};
       const auto* last = last_witnessed(key, message.text);
       return {cosign_message{cosign_message::known, last != nullptr ? last->note.head.size : 0}};
     }
@@ -69,7 +78,8 @@ cosigning::response cosigning::receive(std::size_t host, const messages::verific
       return {};
     default:
       from.as_witness.done = true;
-      if (options_.origin.empty() || std::exchange(from.reported_rejection, true)) return {};
+      if (options_.origin.empty() || options_.is_restored) return {};
+      if (std::exchange(from.reported_rejection, true)) return {};
       return {std::nullopt, "it declines to cosign the audit log of this host"};
   }
 }
@@ -160,7 +170,7 @@ std::optional<cosign_message> cosigning::next_request(witness& to, messages::tim
   if (to.waiting) {
     if (now < to.asked_at + answer_within) return std::nullopt;
     to.asked_at = now;
-    return cosign_message{cosign_message::hello, 0, options_.origin};
+    return hello();
   }
   const bool early = to.asked_at != messages::time_point{} && now < to.asked_at + options_.period;
   if (!finished_ && (early || *to.known > tree_.size())) return std::nullopt;

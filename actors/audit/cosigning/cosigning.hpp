@@ -27,6 +27,7 @@ class cosigning {
     std::size_t hosts = 0;
     std::string origin{};         ///< Of this host's log; empty: it has none, and only witnesses.
     messages::duration period{};  ///< Between two requests to one witness.
+    bool is_restored = false;     ///< The log may replace one that this run's witnesses have seen.
   };
   struct response {
     std::optional<cosign_message> reply{};  ///< May be sent at once.
@@ -76,6 +77,7 @@ class cosigning {
     bool reported_fault = false;
   };
 
+  [[nodiscard]] cosign_message hello() const;
   response answer_request(peer& from, const messages::verification_key& key,
                           const cosign_message& request, messages::wall_time now);
   /// Why the head must not be cosigned; empty where it may. Keeps the proof of a fork.

@@ -399,8 +399,10 @@ void site_core::start(local_run& run) {
 }
 
 void site_core::launch_host(local_run& run) {
-  out_.emplace_back(
-      site_effects::start_host{assign(run, work::hosting), run.plan, run.order, run.began_again});
+  const auto decided = self_.decisions.find(run.order.id);
+  const bool was_restored = decided != self_.decisions.end() && decided->second.was_restored;
+  out_.emplace_back(site_effects::start_host{assign(run, work::hosting), run.plan, run.order,
+                                             run.began_again, was_restored});
   report(run, site_state::running);
 }
 

@@ -171,6 +171,7 @@ struct start_host {
   run_plan plan;
   run_order order;
   bool begins_again = false;  ///< Without its checkpoint.
+  bool was_restored = false;  ///< The run's folder may be from a backup.
 };
 struct stop_host {
   task_id task;

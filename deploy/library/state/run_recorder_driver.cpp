@@ -1,6 +1,7 @@
 #include "deploy/library/state/run_recorder_driver.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -121,6 +122,7 @@ run_recorder::run_recorder(recorder_options options, const report_input& describ
   log.signer = options_.signer;
   log.directory = options_.directory.value_or("");
   log.resumes = !options_.resumed_from.empty();
+  log.is_restored = std::getenv("_STARLING_RESTORED") != nullptr;  // a site sets it for its host
   log.on_problem = options_.on_problem;
   log.on_finding = options_.on_finding;
   if (options_.key) {

@@ -16,6 +16,11 @@ def random_labels(seed, rows):
                    + draw.choice([",ill\n", ",well\n"]) for _ in range(rows))
 
 
+def signed_sizes(heads):
+    """The numbers of records that a host has cosigned for each of the others."""
+    return [int(one["note"].split("\n")[1]) for one in json.loads(heads.read_text())["witnessed"]]
+
+
 class Restore(consortium.Consortium):
     def spent(self, name):
         site, = (one for one in self.http("sites")["sites"] if one["name"] == name)
@@ -49,12 +54,36 @@ class Restore(consortium.Consortium):
         print(json.dumps(found, indent=1))
         self.assertEqual(found["result_signers"], list(sites))
         self.assertIn("south: its folder was restored", str(found["notes"]))
+        self.assertNotIn("evidence", str(found["notes"]))
         self.assertIn("yard: its rows, or their scaling, have changed", str(found["notes"]))
         self.assertLessEqual(found["figures"]["epsilon"], 4)
         self.assertTrue(all(2 < self.spent(name) <= 4 for name in sites))
         self.assertIn("not in the roster",
                       self.call("federation", "submit", "private.yaml", "--as=student", status=1))
         self.ends(self.submit(file="private.yaml"), "denied", "privacy budget")
+
+    def test_a_site_that_is_restored_to_an_earlier_round_is_not_accused(self):
+        self.found()
+        run = self.submit("--set=rounds.max=900", "--set=strategy.local_steps=300")
+        self.reaches(run, 2)
+        self.kill("south")
+        self.back_up("south")
+        self.serve("south")
+        heads, = self.folder.glob("north/runs/*/report/tree-heads.json")
+        log, = self.folder.glob("south.copy/runs/*/report/audit-log.jsonl")
+        lost = len(log.read_text().splitlines())
+        until(lambda: min(signed_sizes(heads)) > lost + 20)
+        self.restore("south")
+        self.serve("south")
+        until(lambda: "south: its folder was restored" in self.state(run)["reason"])
+        self.call("site", "reconcile", "south")
+        found = self.verified(run)
+        self.assertEqual(found["result_signers"], list(THREE))
+        self.assertIn("south: its folder was restored", str(found["notes"]))
+        self.assertNotIn("evidence", str(found["notes"]))
+        report, = self.folder.glob("south/runs/*/report")
+        self.assertEqual(len(list(report.glob("audit-log.before-*.jsonl"))), 1)
+        self.call("verify", report)
 
     def test_a_restored_hub_learns_of_members_stops_and_results(self):
         self.found(["north", "south"], researchers=["lab", "student"])

@@ -241,7 +241,7 @@ double budget_of(const member& self, const site_file& file, const std::string& d
   return lowest;
 }
 
-names prepare_host(const run_task& task) {
+names prepare_host(const run_task& task, const site_effects::start_host& order) {
   std::string script = "cd \"$0\"; export FLWR_TELEMETRY_ENABLED=0; ";
   for (const auto& one : keys()) {  // such a variable would change the approved plan
     if (const auto name = environment_name(one.path); std::getenv(name.c_str()) != nullptr)
@@ -251,6 +251,7 @@ names prepare_host(const run_task& task) {
   if (task.rules.cores > 0)
     script += "export OMP_NUM_THREADS=" + std::to_string(task.rules.cores) + "; ";
   names variables;
+  if (order.was_restored) variables.emplace_back("_STARLING_RESTORED=1");
   if (task.is_isolated())
     variables.push_back(
         "_STARLING_SANDBOX=" +

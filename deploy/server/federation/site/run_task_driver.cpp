@@ -147,7 +147,7 @@ site_events::host_ended run_host(const run_task& task, const run_files& files,
     see({run_event::kind::warning, {run_cause::began_again}});
   for (const auto& why : note_provenance(task)) see({run_event::kind::warning, why});
   prepare_working_folder(task, files);
-  run_process host(prepare_host(task), actors::child::lifetime::starting_thread);
+  run_process host(prepare_host(task, order), actors::child::lifetime::starting_thread);
   bool has_news = false;
   std::optional<run_cause> limit;
   for (messages::time_point due, measure_at; !host.status();) {

@@ -34,7 +34,7 @@ fs::path ledger_of(const member& self, const std::string& dataset);
 double budget_of(const member& self, const site_file& file, const std::string& dataset);
 
 /// Writes the run's swarm file, and returns the command of its host.
-names prepare_host(const run_task& task);
+names prepare_host(const run_task& task, const site_effects::start_host& order);
 
 /// Blocks until the host has ended, or kills it once `stop` is set.
 site_events::host_ended run_host(const run_task& task, const run_files& files,

@@ -16,10 +16,10 @@ namespace {
 
 /// To each of two hosts the other is number 0.
 struct cosigning_host {
-  cosigning_host(unsigned char number, const std::string& log)
+  cosigning_host(unsigned char number, const std::string& log, bool is_restored = false)
       : key(audit_keys::key(number)),
         origin(log.empty() ? "" : origin_prefix(key->public_key()) + log),
-        core({1, origin, 1s}, *key, tree, heads) {}
+        core({1, origin, 1s, is_restored}, *key, tree, heads) {}
 
   void append(std::string_view records) {
     for (const char c : records) tree.append(leaf_hash(text_bytes({&c, 1})));
@@ -95,6 +95,27 @@ TEST_CASE_FIXTURE(cosigned_pair, "a restarted author goes on with the history th
   exchange(again, witness, 2s);
   CHECK(again.heads.cosigned.at(0).note.head.size == 4);
   CHECK(witness.findings.empty());
+}
+
+TEST_CASE_FIXTURE(cosigned_pair,
+                  "a restored author is not accused, and has no second log cosigned") {
+  cosigning_host restored(1, "other", true);
+  restored.append("aX");
+  connect(restored, witness);
+  exchange(restored, witness, 2s);
+  CHECK((restored.findings.empty() && witness.findings.empty()));
+  CHECK(restored.heads.cosigned.empty());
+  CHECK((restored.core.settled(true) && witness.core.settled(true)));
+  deliver(restored, witness,
+          {cosign_message::request, 0,
+           to_text(sign_head(restored.origin, restored.tree.head(2), *restored.key))});
+  CHECK(witness.findings.size() == 1);
+  CHECK(witness.heads.witnessed.size() == 1);
+
+  cosigning_host stranger(3, "");
+  connect(restored, stranger);
+  exchange(restored, stranger, 3s);
+  CHECK(restored.heads.cosigned.at(0).note.head.size == 2);
 }
 
 TEST_CASE_FIXTURE(cosigned_pair, "a rewritten history leaves the witness a proof of the fork") {
