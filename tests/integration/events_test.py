@@ -70,6 +70,16 @@ class Events(unittest.TestCase):
         self.assertIn(warning, str(self.events(changed[0], 1, "--start-from=first")))
         self.assertNotIn(warning, str(self.events(rows, 1, "--start-from=first")))
 
+    def test_a_model_of_over_a_million_parameters_continues_with_more_rows(self):
+        rows = [row for row in random_labels(1, 60) if "" not in row.split(",")]
+        large = "--set=model.kind=mlp", "--set=model.layers=[auto, 1100, 1000, auto]"
+        self.events(rows, 2, *large)
+        events = self.events(rows + rows[:9], 3, *large, "--resume=checkpoint")
+        self.assertIn("continues from the model of round 2", str(events))
+        events = self.events(rows + random_labels(2, 60), 4, *large, "--resume=checkpoint",
+                             status=2)
+        self.assertRegex(events[-1]["text"], r"the model's parameters from 1126102 to \d+")
+
     def test_background_checkpoints_resume_to_the_same_model(self):
         rows = random_labels(1, 50)
         for pace in "all", "latest":

@@ -58,11 +58,17 @@ void continue_from_model(plan& run, const std::string& change, run_cause cause) 
     std::ranges::copy(last.model.values(), with_fresh_variate.mutate().begin());
     last.model = std::move(with_fresh_variate);
   }
-  if (last.model.empty() || run.best_wins() ||
-      (run.dimension != 0 && last.model.size() != run.dimension)) {
+  if (last.model.empty() || run.best_wins()) {
     reject_checkpoint(
         change + ", and it holds no model to continue from; begin a new run with --start-from",
         cause);
+  }
+  if (run.dimension != 0 && last.model.size() != run.dimension) {
+    reject_checkpoint(change + ", and the model's parameters from " +
+                          std::to_string(last.model.size()) + " to " +
+                          std::to_string(run.dimension) +
+                          ", as with other categories or gaps; begin a new run with --start-from",
+                      cause);
   }
   run.warn(cause, change + ": the run continues from the model of round " +
                       std::to_string(last.round) + ", with fresh optimizer states");

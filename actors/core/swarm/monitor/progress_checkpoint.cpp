@@ -30,8 +30,13 @@ void progress::assemble_checkpoint(messages::round_number number) {
   constexpr std::size_t spare_parameters_max = std::size_t{1} << 20U;
   // It is needed where a new list of hosts deals shared data anew.
   const bool may_be_dealt = plan_->lists && !plan_->external && !next.notes.contains("notices");
-  const bool spare =
-      plan_->agreement && (result_.model.size() <= spare_parameters_max || may_be_dealt);
+  // And where files may gain or lose rows. Models of a corpus are too large to be held twice.
+  const auto& data = plan_->options.data;
+  const bool rows_may_change = next.notes.contains("rows") &&
+                               !std::holds_alternative<dataset::digits>(data) &&
+                               !std::holds_alternative<dataset::text>(data);
+  const bool spare = plan_->agreement && (result_.model.size() <= spare_parameters_max ||
+                                          may_be_dealt || rows_may_change);
   if (!result_.model.empty() &&
       (plan_->best_wins() || spare || stopped_by_ == stop_reason::loss_reached)) {
     so_far.best_point = latest_figures();
