@@ -112,6 +112,21 @@ TEST_CASE("defence: a named rule runs, with a warning where it cannot keep its b
             .starts_with("trimmed_mean cannot withstand 2"));
 }
 
+TEST_CASE("defence: hosts warn at the start if a silent neighbour would end their run") {
+  const auto warnings = [](const std::string& settings) {
+    const auto swarm =
+        written_scenario("swarm.nodes=6; aggregation.byzantine=1; " + settings, {3, 3});
+    return std::ranges::count_if(actors::prepare(swarm.options, {}).run.warnings, [](auto& text) {
+      return text.starts_with("one silent node ends this run");
+    });
+  };
+  CHECK(warnings("topology.kind=ring") == 1);
+  CHECK(warnings("topology.kind=gossip; topology.fanout=2") == 1);
+  CHECK(warnings("topology.kind=gossip; topology.fanout=3") == 0);
+  CHECK(warnings("topology.kind=ring; rounds.quorum=1") == 0);
+  CHECK(warnings("topology.kind=mesh") == 0);
+}
+
 TEST_CASE("defence: a missing update does not lower f") {
   const std::string swarm =
       "topology.kind=star; swarm.nodes=10; rounds.quorum=0.9; adversaries.count=2; "

@@ -10,6 +10,14 @@ namespace starling::actors {
 
 namespace {
 
+/// Between hosts, where a node's neighbours are fewer than the swarm, and the rule needs them all.
+bool ends_with_silent_peer(const plan& run, const rule_in_force& rule, std::size_t updates) {
+  const auto& o = run.options;
+  return !o.hosts.list.empty() && run.graph->aggregators() == 0 && updates < o.nodes &&
+         o.rounds.spares_silent_senders() && !o.secure_aggregation.enabled &&
+         silent_senders_max(rule, *rule.make(), updates) == 0;
+}
+
 /// The filter costs n² d, and many updates average out well enough without it.
 constexpr std::size_t filtered_updates_max = 128;
 
@@ -102,6 +110,13 @@ std::vector<std::string> defence_warnings(const plan& run) {
       text += " here: an aggregation of " + std::to_string(fewest) + " updates withstands only " +
               std::to_string(withstood);
     } else {
+      if (ends_with_silent_peer(run, *rule, fewest)) {
+        warnings.push_back(
+            "one silent node ends this run: " + rule->name + " needs all " +
+            std::to_string(fewest) +
+            " updates that a node gets; use a mesh, a star, or gossip with topology.fanout: " +
+            std::to_string(3 * f) + ", or set rounds.quorum: 1 to accept that");
+      }
       continue;
     }
     warnings.push_back(text + "; set only aggregation.byzantine, and Starling chooses a defence");
