@@ -103,6 +103,22 @@ std::vector<agent_options> agents_of_this_process(const actors::plan& run) {
   return agents;
 }
 
+actors::stand_in::listeners agent_listeners(
+    const actors::plan& run, const agent_options& agent,
+    const std::shared_ptr<actors::agent_metrics>& metrics,
+    const std::function<void(const std::string&, bool)>& say) {
+  return {
+      .on_problem = [say](const std::string& text) { say(' ' + text, true); },
+      .on_counts = [metrics, name = agent.name](const auto& all) { metrics->update(name, all); },
+      .on_model_replaced =
+          [say, is_untrained = !run.starts_trained && !run.resumed] {
+            if (!is_untrained) return;
+            say(" had a model, and now predicts with this run's untrained one; to go on from "
+                "an earlier run, use --start-from or --resume",
+                true);
+          }};
+}
+
 }  // namespace
 
 std::shared_ptr<actors::agent_metrics> attach_agents(
@@ -151,9 +167,7 @@ std::shared_ptr<actors::agent_metrics> attach_agents(
       ++logged;
       say(": " + text, false);
     };
-    run.agents[i]->listen({.on_problem = [say](const std::string& text) { say(' ' + text, true); },
-                           .on_counts = [metrics, name = agent.name](
-                                            const auto& all) { metrics->update(name, all); }});
+    run.agents[i]->listen(agent_listeners(run, agent, metrics, say));
     if (!agent.emulated() && actors::duty_cycle_of(agent, radio) < 1) {
       if (!airtime) airtime = open_airtime_file(radio, lines.earlier, say);
       line.on_turn = std::bind_front(&airtime_file::record, airtime, agent.name);

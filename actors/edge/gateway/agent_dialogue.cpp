@@ -229,7 +229,9 @@ void agent_dialogue::hear_status(std::span<const std::byte> message) {
   }
   if (state_ == state::sets_up) {
     set_up_status longer;
+    const bool is_first = !features_;
     features_ = decode_for_agent(message, longer) ? longer.features : 0;
+    if (is_first) had_model_ = has_feature(set_up_status::has_model);
     if (status.checksum == 0) std::ranges::fill(mirror_, 0);
     ++counts_["sessions"];
     state_ = state::rests;

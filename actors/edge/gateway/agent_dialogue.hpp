@@ -57,6 +57,8 @@ class agent_dialogue {
   [[nodiscard]] const messages::tensor& target() const { return target_; }
   [[nodiscard]] std::span<const messages::q20> held() const { return mirror_; }
   [[nodiscard]] bool holds_zeros() const;
+  /// Whether the agent had a model of its own when it was first set up.
+  [[nodiscard]] bool had_model() const { return had_model_; }
   /// None until the agent has said so.
   [[nodiscard]] std::optional<bool> takes_addresses() const;
 
@@ -113,6 +115,7 @@ class agent_dialogue {
   std::vector<messages::q20> change_;  ///< On its way down, then up.
   messages::change_packer packer_;
   messages::change_range fetched_;
+  bool had_model_ = false;
   bool delivers_ = false;
   bool sends_final_ = false;  ///< The parts under way are those of the model to deliver.
   unsigned refusals_ = 0;

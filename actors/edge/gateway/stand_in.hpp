@@ -16,6 +16,8 @@ class stand_in final : public remote_worker {
   struct listeners {
     std::function<void(const std::string&)> on_problem = [](const auto&) {};
     std::function<void(const agent_counts&)> on_counts = [](const auto&) {};  ///< With all of them.
+    /// At most once: the agent had a model, which it gives up for that of the first round.
+    std::function<void()> on_model_replaced = [] {};
   };
 
   /// Of an agent of a swarm that learns by `strategy::sgd`.

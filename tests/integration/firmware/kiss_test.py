@@ -149,6 +149,10 @@ class Kiss(LibraryCase):
         self.assertEqual(boards[1].boots[1][0], boards[1].boots[0][-1])
         self.assertGreaterEqual(min(boards[1].boots[1]), 85)
 
+        warning = "agent far had a model, and now predicts with this run's untrained one"
+        self.assertIn(warning, self.gateway(theirs, 1, "--report=new").stderr.read())
+        self.assertNotIn(warning, self.gateway(theirs, 1, "--start-from=new").stderr.read())
+
 
 if __name__ == "__main__":
     Kiss.codec = os.path.abspath(sys.argv.pop(2))
