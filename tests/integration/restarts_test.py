@@ -26,6 +26,8 @@ for round in starling.attach(weights).rounds():
 """
 # Lustre without `flock` answers so.
 NO_LOCKS = "#include <errno.h>\nint flock(int file, int how) { errno = ENOSYS; return -1; }"
+ON_NFS = """#include <sys/vfs.h>
+int statfs(const char* path, struct statfs* found) { found->f_type = 0x6969; return 0; }"""
 
 
 class Restarts(runs.Workplace):
@@ -109,6 +111,18 @@ class Restarts(runs.Workplace):
                           ("--include=swarm.yaml", "is not in the folder of")):
             self.assertIn(why, self.call(*self.up_words(
                 "run", "--script=code/train.py", flag, file="scripted.yaml"), status=2))
+
+    def test_servers_warn_of_a_database_on_network_storage(self):
+        subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", self.folder / "on_nfs.so"],
+                       input=ON_NFS, text=True, check=True)
+        self.call("federation", "init", "hub", f"--address=127.0.0.1:{hosts.free_ports(1)[0]}")
+        self.environment["LD_PRELOAD"] = str(self.folder / "on_nfs.so")
+        for words in (["federation", "serve", "hub"],
+                      ["serve", "--state=jobs", "--page=127.0.0.1:0"]):
+            with self.start("timeout", 30, self.starling, *words) as server:
+                has_warned = any(" is on NFS, " in line for line in server.stdout)
+                server.terminate()
+            self.assertTrue(has_warned, words)
 
     def test_a_file_system_without_locks_is_named(self):
         subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", self.folder / "no_locks.so"],

@@ -8,6 +8,7 @@
 #include <CLI/Formatter.hpp>
 
 #include "actors/jobs/worker/runtime/local_workers_driver.hpp"
+#include "actors/system/network_storage_driver.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
@@ -106,6 +107,8 @@ void warn_of_unused_flags(const CLI::App& command, const serve_arguments& a) {
 
 void run_until_signal(serve_arguments& a, job_api& jobs) {
   work_has_begun();
+  if (const auto warning = actors::network_storage_warning(a.state); !warning.empty())
+    log_line("warning: " + warning);
   bool is_standby = jobs.service() == nullptr;
   if (is_standby) {
     log_line("stands by: another server runs the queue in " + a.state +
