@@ -16,6 +16,9 @@ std::vector<std::string> file_marks(const swarm_options& options, std::string_vi
   const key* scale = find_key("data.scale");
   const key* shards = find_key("exchange.shards");  // hosts may differ in it
   const key* reader = find_key("data.reader");      // earlier releases lack it
+  auto compared = options;
+  auto* table = std::get_if<dataset::csv>(&compared.data);
+  if (table != nullptr && options.program.enabled()) table->columns.clear();  // a site's own units
   std::vector<std::string> marks;
   const bool reinforcement = strategy::as<strategy::reinforcement>(options.strategy).has_value();
   for (auto section : alike) {
@@ -30,7 +33,7 @@ std::vector<std::string> file_marks(const swarm_options& options, std::string_vi
     for (const key* one : all) {
       const bool counts = one->path.starts_with(std::string(section) + '.') && one != scale;
       if (!counts || one == shards || one == reader || !one->is_everywhere_alike()) continue;
-      values += one->path + ": " + one->write(options).value_or("") + '\n';
+      values += one->path + ": " + one->write(compared).value_or("") + '\n';
     }
     // The first release scaled nothing and says nothing of it, so whoever scales says so.
     const std::string scaling = section == "data" ? scale->write(options).value_or("none") : "none";
