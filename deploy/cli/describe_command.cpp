@@ -15,6 +15,7 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
+#include "deploy/cli/inputs/access_log.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 #include "deploy/library/extension/extensions.hpp"
@@ -40,6 +41,7 @@ struct describe_arguments {
   std::size_t parameters = 0;
   bool measure = false;
   bool json = false;
+  std::optional<std::string> access_log;
 };
 
 bool is_model(const std::filesystem::path& file) {
@@ -141,6 +143,8 @@ int describe_swarm(const describe_arguments& a) {
   if (!overrides) return refuse(overrides.error());
   const auto file = read_swarm_file(a.file, *overrides);
   if (!file) return refuse(file.error());
+  const auto unlogged = log_access_of_swarm(a.access_log, a.file, file->options, "load");
+  if (!unlogged.empty()) return refuse(unlogged);
   try {
     return describe_options(file->options, a);
   } catch (const invalid_swarm& e) {
@@ -149,6 +153,7 @@ int describe_swarm(const describe_arguments& a) {
 }
 
 int describe_model(const describe_arguments& a) {
+  if (a.access_log) return refuse("--access-log: a model is described without its data");
   if (a.json || a.measure || a.threads > 0 || a.parameters > 0) {
     return refuse("--json, --measure, --threads and --parameters need a swarm file, and " + a.file +
                   " is a model");
@@ -192,6 +197,7 @@ void add_describe(CLI::App& program, int& status) {
       ->add_flag("--measure", a->measure,
                  "Time a training step even if it needs more than 256 MiB of memory")
       ->excludes("--json");
+  add_access_log_flag(*command, a->access_log);
   command->callback(
       [a, &status] { status = is_model(a->file) ? describe_model(*a) : describe_swarm(*a); });
 }

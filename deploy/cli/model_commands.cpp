@@ -16,6 +16,7 @@
 #include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
+#include "deploy/cli/inputs/access_log.hpp"
 #include "deploy/cli/inputs/table_format.hpp"
 #include "deploy/cli/policies/evaluate_policy.hpp"
 #include "deploy/config/value.hpp"
@@ -51,6 +52,7 @@ struct model_arguments {
   bool json = false;
   bool held_out = false;
   std::string id;
+  std::optional<std::string> access_log;
 };
 
 /// What both commands begin with. Errors: the exit status; the reason was printed.
@@ -156,6 +158,9 @@ int apply_program_results(const model_arguments& a, bool evaluates) {
 }
 
 int show_predictions(model_arguments& a) {
+  const auto unlogged =
+      log_access_of_model(a.access_log, a.model, {a.from.file, "table", "predict"});
+  if (!unlogged.empty()) return refuse(unlogged);
   if (is_program_result(a.model)) return apply_program_results(a, false);
   std::string bytes;
   const auto both = read_both(a, a.id.empty() ? nullptr : &bytes);
@@ -181,6 +186,7 @@ int show_predictions(model_arguments& a) {
 }
 
 int show_policy_score(const model_arguments& a) {
+  if (a.access_log) return refuse("--access-log: a policy plays in its environment, without data");
   if (a.held_out || !a.from.label.empty() || !a.from.site.empty()) {
     return refuse("--held-out, --label and --site need labelled data, not a swarm file");
   }
@@ -193,6 +199,9 @@ int show_policy_score(const model_arguments& a) {
 
 int show_judgement(model_arguments& a) {
   if (a.from.file.ends_with(".yaml") || a.from.file.ends_with(".yml")) return show_policy_score(a);
+  const auto unlogged =
+      log_access_of_model(a.access_log, a.model, {a.from.file, "test", "evaluate"});
+  if (!unlogged.empty()) return refuse(unlogged);
   if (is_program_result(a.model)) {
     return apply_program_results(a, true);
   }
@@ -252,6 +261,7 @@ std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {
       ->type_name("NAME");
   command.add_option("-o,--output", a->output, "Write to this file instead of stdout")
       ->type_name("OUT");
+  add_access_log_flag(command, a->access_log);
   return a;
 }
 

@@ -3,6 +3,7 @@
 
 Usage: compliance_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…
 """
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -162,6 +163,43 @@ class Access(Compliance):
                                             "source", "use", "purpose", "round"})
         self.call("run", "plain.yaml", "--report", "plain")
         self.assertEqual(self.records(f"plain/{LOG}", "access"), [])
+
+    def test_commands_outside_a_run_add_to_a_log_of_their_own(self):
+        self.call("run", "plain.yaml", "--report", "run", "--set", "compliance.log_access=true")
+        self.call("predict", "run/", "canary.csv")
+        self.call("evaluate", "run/model.safetensors", "canary.csv")
+        records = self.records(f"run.access/{LOG}", "access")
+        self.assertEqual([one["purpose"] for one in records], ["predict", "evaluate"])
+        self.assertTrue((self.folder / "canary.csv").samefile(records[0]["source"]))
+        self.call("verify", "run")
+        self.call("verify", "run.access")
+        log = self.folder / "run.access" / LOG
+        log.write_text(log.read_text().replace("predict", "load"))
+        self.assertEqual(self.status("run.access"), "altered")
+        self.assertIn("is not continued", self.call("predict", "run", "canary.csv").stderr)
+
+        self.call("describe", "small.yaml")
+        self.assert_encrypted("small.yaml.access")
+        self.assertIn('"purpose":"load"', self.call(
+            "decrypt", f"small.yaml.access/{LOG}", "--key=files.key", "-o", "/dev/stdout").stdout)
+
+    def test_a_use_that_cannot_be_logged_is_rejected_or_warned_of(self):
+        self.call("run", "plain.yaml", "--report", "run", "--set", "compliance.log_access=true")
+        self.write("run.access", "")
+        self.assertIn("NOT logged", self.call("predict", "run", "canary.csv").stderr)
+        for folder, why in (("run.access", "cannot be created"), ("run", "it holds a run")):
+            self.refused("predict", "run", "canary.csv", "--access-log", folder, says=why)
+        self.call("verify", "run")
+
+    def test_commands_that_log_at_once_lose_no_record(self):
+        self.call("run", "plain.yaml", "--report", "run")
+        self.call("predict", "run", "canary.csv")
+        self.assertFalse((self.folder / "run.access").exists())
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            list(pool.map(lambda _: self.call("predict", "run", "canary.csv", "--access-log=uses"),
+                          range(8)))
+        self.assertEqual(len(self.records(f"uses/{LOG}", "access")), 8)
+        self.call("verify", "uses")
 
 
 class Retention(Compliance):

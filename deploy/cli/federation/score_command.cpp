@@ -8,6 +8,7 @@
 #include "deploy/cli/federation/federation_commands.hpp"
 #include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
+#include "deploy/cli/inputs/access_log.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/report/held_out/judgement_report.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
@@ -234,6 +235,11 @@ void score_model(const score_arguments& a) {
   if (!model || model->answer_width > 1)
     throw score_error({run_cause::bad_setting},
                       model ? "a policy cannot be compared with labels" : model.error());
+  if (options.compliance.log_access) {
+    const command_access access{*optimizers::path_of(options.data), "test", "evaluate"};
+    const auto problem = append_access(folder / "report", access, options.compliance);
+    if (!problem.empty()) throw score_error({run_cause::write_failed}, problem);
+  }
   const auto report = options.privacy.enabled()
                           ? noisy_report(*model, options)
                           : exact_report(*model, rows_to_score(*model, options, a));

@@ -32,7 +32,8 @@ std::optional<path_use> use_of_option(const CLI::Option& option) {
       {"FILE", required},           {"MODEL", saved_model},
       {"--resume", required},       {"--report", not_read},
       {"--start-from", parameters}, {"--token-file", secret},
-      {"--page-key", secret},       {"--key", secret}};
+      {"--page-key", secret},       {"--key", secret},
+      {"--access-log", not_read}};
   if (const auto known = uses.find(option.get_name()); known != uses.end()) return known->second;
   const auto type = option.get_type_name();
   if (type == "OUT" || kind_of(type) == value_kind::text) return std::nullopt;

@@ -14,6 +14,7 @@
 #include "actors/core/task/learning.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/inputs/access_log.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "messages/text/number_format.hpp"
@@ -30,6 +31,7 @@ struct canary_audit_arguments {
   std::size_t canaries = optimizers::canary_audit_options{}.canaries;
   double noise_scale = 1;
   bool json = false;
+  std::optional<std::string> access_log;
 };
 
 /// Trains one node on all training rows, with all of the noise. Throws: invalid_swarm.
@@ -95,6 +97,8 @@ int audit_swarm_file(const canary_audit_arguments& a) {
                           "the audit tests row-level privacy: it needs privacy.epsilon above 0, "
                           "and privacy.unit row");
     }
+    const auto unlogged = log_access_of_swarm(a.access_log, a.file, options, "train");
+    if (!unlogged.empty()) return refuse(unlogged);
     options.privacy.ledger.clear();  // the audit publishes no update and no model
     const auto ready = actors::prepare(options, plug_ins_for(options));
     const auto result = audit_prepared(ready, a);
@@ -126,6 +130,7 @@ void add_privacy_audit(CLI::App& privacy, int& status) {
                    "Add only this fraction of the noise, to check that the audit notices")
       ->type_name("X");
   command->add_flag("--json", a->json, "Print the result as JSON");
+  add_access_log_flag(*command, a->access_log);
   command->callback([a, &status] { status = audit_swarm_file(*a); });
 }
 

@@ -42,7 +42,9 @@ class Projects(consortium.Consortium):
         for site in THREE:
             self.grant(site, grants, researchers=[])
             self.call("site", "steward", "add", site, f"dr-{site}")
-        self.call("program", "run", *FORMULA, "--data=patients", "--as=office", "--project=census")
+        printed = self.call("program", "run", *FORMULA, "--data=patients", "--as=office",
+                            "--project=census")
+        self.assertNotIn("other settings", printed + self.said)
         script = ("submit", "code.yaml", "--script=script.py")
         self.ends(self.act("office", *script, "--project=census", "--sites=north,west"), "denied",
                   "code is not in policy.projects.census.allow")
@@ -226,7 +228,7 @@ class Projects(consortium.Consortium):
         self.reaches(run, 2)
         self.kill("north")
         self.serve("north")
-        self.verified(run), self.verified(self.submit(file=run))
+        self.verified(run), self.verified(evaluation := self.submit(file=run))
         self.verified(self.submit(file="private.yaml"))
         self.call("program", "run", *FORMULA, "--data=patients", "--as=lab")
         for file, flag in (("code.yaml", "--script=script.py"), ("code.yaml", "--code=client"),
@@ -240,7 +242,9 @@ class Projects(consortium.Consortium):
                                        r"pid|swarm.yaml|report/(manifest|tree-heads|audit-log))")
         sent, = self.folder.glob("north/runs/*/approvals/sent.jsonl")
         trained, = self.folder.glob(f"north/runs/{run}*")
+        scored, = self.folder.glob(f"north/runs/{evaluation}*")
         for file, words in ((sent, '"numbers"'), (trained / "log", "round 1/300"),
+                            (scored / "report/audit-log.jsonl", '"purpose":"evaluate"'),
                             (trained / "report/audit-log.jsonl", '"purpose":"train"'),
                             (sent.parents[1] / "report/audit-log.jsonl", '"purpose":"analyse"')):
             self.assertNotIn(words.encode(), file.read_bytes())
