@@ -249,6 +249,15 @@ class Mqtt(unittest.TestCase):
         self.write_swarm("mqtts", more_agents=[other], **LOGIN)
         self.assert_rejected("applies to one broker", "--set=swarm.nodes=2")
 
+    def test_the_first_commands_of_the_guide_enrol_a_board(self):
+        guide = (ROOT / "docs/guides/lorawan.md").read_text(encoding="utf-8")
+        (self.folder / "gateway.key").unlink()
+        (self.folder / "gateway.key.pub").unlink()
+        (self.folder / "rows.csv").rename(self.folder / "readings.csv")
+        self.environment["PATH"] = f"{os.path.dirname(self.starling)}:{self.environment['PATH']}"
+        self.call("sh", "-ec", re.search("run: mqtt -->\n```sh\n(.*?)```", guide, re.S)[1])
+        self.assertGreater((self.folder / "field.bin").stat().st_size, 0)
+
     def test_the_sections_in_the_guide_are_valid(self):
         guide = (ROOT / "docs/guides/lorawan.md").read_text(encoding="utf-8")
         sections = re.findall("```yaml\n(.*?)```", guide, re.S)

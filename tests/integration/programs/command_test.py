@@ -299,6 +299,15 @@ class Guide(ProgramCase):
         for block in re.findall("output: statistics -->\n```text\n(.*?)```", guide, re.S):
             self.assertIn(block, done.stdout)
 
+    def test_the_trial_of_the_guide_for_sites_runs(self):
+        guide = (SOURCE / "docs/guides/program-sites.md").read_text(encoding="utf-8")
+        script = re.search("run: trial -->\n```sh\n(.*?)```", guide, re.S)[1]
+        (self.folder / "examples").symlink_to(SOURCE / "examples")
+        done = subprocess.run(["bash", "-ec", f'starling() {{ "$0" "$@"; }}\n{script}',
+                               self.starling], cwd=self.folder, check=True, capture_output=True,
+                              text=True, timeout=300)
+        self.assertRegex(done.stdout, r"(?m)^weight +-?\d")
+
 
 if __name__ == "__main__":
     main()

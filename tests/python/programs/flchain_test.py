@@ -17,7 +17,15 @@ PLACES = """d <- flchain; d$years <- d$futime / 365.25; d$flc <- d$kappa + d$lam
 
 
 def test_one_check_and_one_submission_give_the_results_of_r(sites, postgresql, r):
-    sites.run_program(sys.executable, EXAMPLE / "make_sites.py", postgresql)
+    guide = (ROOT / "docs/guides/different-sites.md").read_text()
+    (sites.folder / "examples").symlink_to(ROOT / "examples")
+    trial = sites.run_program(
+        "bash", "-ec", 'starling() { "$0" "$@"; }; DATABASE_URL=$1\n'
+        + re.search("run: flchain -->\n```sh\n(.*?)```", guide, re.S)[1].replace(
+            "python3", sys.executable), sites.starling, postgresql)
+    assert re.search(r"^rows +4350 +3524$", trial, re.M)
+    for mapping in sites.folder.glob("sites/*.mapping.yaml"):
+        mapping.unlink()
     sites.found(())
     tables = {path.stem: {"path": str(path), "factors": {}}
               for path in sorted((sites.folder / "sites").iterdir())}
@@ -82,7 +90,6 @@ def test_one_check_and_one_submission_give_the_results_of_r(sites, postgresql, r
          model + "v <- subset(d, sample.yr != 1996); p <- predict(f, v, 'response');"
          "g <- cut(p, 0:10 / 10); list(table(g), tapply(v$death, g, sum), tapply(p, g, mean))")
 
-    guide = (ROOT / "docs/guides/different-sites.md").read_text()
     assert STUDY[0].read_text() in guide
     for block in re.findall("```text\n(.*?)```", guide, re.S):
         assert all(line in printed for line in block.splitlines()), printed
