@@ -175,8 +175,15 @@ class Access(Compliance):
         self.call("verify", "run.access")
         log = self.folder / "run.access" / LOG
         log.write_text(log.read_text().replace("predict", "load"))
-        self.assertEqual(self.status("run.access"), "altered")
-        self.assertIn("is not continued", self.call("predict", "run", "canary.csv").stderr)
+        for _ in "changed", "deleted":
+            self.assertIn("it was altered", self.call("predict", "run", "canary.csv").stderr)
+            self.assertEqual(self.status("run.access"), "altered")
+            log.unlink(missing_ok=True)
+
+        self.call("run", "small.yaml", "--report", "sealed")
+        self.call("decrypt", "sealed", "--key=files.key", "-o", "readable")
+        self.call("predict", "readable", "canary.csv")
+        self.assertEqual(len(self.records(f"readable.access/{LOG}", "access")), 1)
 
         self.call("describe", "small.yaml")
         self.assert_encrypted("small.yaml.access")
@@ -187,7 +194,7 @@ class Access(Compliance):
         self.call("run", "plain.yaml", "--report", "run", "--set", "compliance.log_access=true")
         self.write("run.access", "")
         self.assertIn("NOT logged", self.call("predict", "run", "canary.csv").stderr)
-        for folder, why in (("run.access", "cannot be created"), ("run", "it holds a run")):
+        for folder, why in (("run.access", "cannot be created"), ("run", "holds other files")):
             self.refused("predict", "run", "canary.csv", "--access-log", folder, says=why)
         self.call("verify", "run")
 

@@ -8,6 +8,7 @@
 
 #include "actors/audit/audit_log_driver.hpp"
 #include "actors/audit/encryption/sealed_records.hpp"
+#include "actors/audit/verification_driver.hpp"
 #include "actors/system/file_lock_driver.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
@@ -68,14 +69,16 @@ std::string append_access(const std::filesystem::path& folder, const command_acc
                           const compliance_options& compliance) try {
   const auto key = key_of_run(compliance);
   std::error_code error;
-  if (std::filesystem::exists(folder / "swarm.yaml", error) ||
-      std::filesystem::exists(folder / "run.json", error))
-    return folder.string() + ": it holds a run, whose signed log must stay as it is";
   std::filesystem::create_directories(folder, error);
   if (error) return folder.string() + ": cannot be created: " + error.message();
-  const auto lock =
-      actors::file_lock::take(folder / "audit-log.lock", {.waits = true, .creates_with = 0666});
+  const auto lock_file = folder / "audit-log.lock";
+  if (!std::filesystem::is_empty(folder, error) && !std::filesystem::exists(lock_file, error))
+    return folder.string() + ": it holds other files, and the log needs a folder of its own";
+  const auto lock = actors::file_lock::take(lock_file, {.waits = true, .creates_with = 0666});
   if (!lock) return lock.error().text;
+  // A new signature would hide the change.
+  if (actors::verify_directory(folder, {}).status == actors::run_status::altered)
+    return folder.string() + ": it was altered, as `starling verify` shows; move it away";
   actors::audit_log_options options{actors::one_time_signer(), folder, {}, true};
   options.on_problem = [](const std::string& text) { print_warnings({text}); };
   if (key) options.seal = [&key](const auto& record) { return actors::seal_record(record, *key); };
@@ -85,7 +88,7 @@ std::string append_access(const std::filesystem::path& folder, const command_acc
   log.finish(actors::result_record({}, {}));
   const auto problem = log.close();
   return problem.empty() ? actors::write_manifest(folder, options.signer) : problem;
-} catch (const invalid_swarm& e) {
+} catch (const std::exception& e) {
   return e.what();
 }
 
@@ -104,9 +107,9 @@ std::string log_access_of_model(const std::optional<std::string>& named,
   std::error_code unknown;
   auto folder = std::filesystem::canonical(model, unknown);
   if (!std::filesystem::is_directory(folder, unknown)) folder = folder.parent_path();
-  const bool is_signed = !folder.empty() && exists(folder / actors::audit_log_file, unknown);
+  const bool is_run = !folder.empty() && exists(folder / "run.json", unknown);
   return log_in_named_or_usual(
-      named, is_signed && run_logs_access(folder) ? folder.string() + ".access" : "", access, {});
+      named, is_run && run_logs_access(folder) ? folder.string() + ".access" : "", access, {});
 }
 
 }  // namespace starling::deploy

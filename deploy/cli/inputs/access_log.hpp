@@ -24,7 +24,8 @@ struct command_access {
 /// Adds `--access-log DIR`.
 void add_access_log_flag(CLI::App& command, std::optional<std::string>& folder);
 
-/// Appends to the audit log in `folder`, and signs that anew. Waits for others that do the same.
+/// Appends to the audit log in `folder`, unless that was altered, and signs it again. Waits for
+/// others that do the same.
 ///
 /// Errors: one sentence; else empty.
 [[nodiscard]] std::string append_access(const std::filesystem::path& folder,
