@@ -12,13 +12,13 @@ std::vector<std::string> file_marks(const swarm_options& options, std::string_vi
   constexpr std::array<std::string_view, 13> alike = {
       "swarm",    "topology",    "rounds",      "coordination", "objective", "model",   "data",
       "strategy", "aggregation", "adversaries", "population",   "server",    "exchange"};
-  const auto all = lasting_keys(options);
-  const key* scale = find_key("data.scale");
-  const key* shards = find_key("exchange.shards");  // hosts may differ in it
-  const key* reader = find_key("data.reader");      // earlier releases lack it
   auto compared = options;
   auto* table = std::get_if<dataset::csv>(&compared.data);
   if (table != nullptr && options.program.enabled()) table->columns.clear();  // a site's own units
+  const auto all = lasting_keys(compared);
+  const key* scale = find_key("data.scale");
+  const key* shards = find_key("exchange.shards");  // hosts may differ in it
+  const key* reader = find_key("data.reader");      // earlier releases lack it
   std::vector<std::string> marks;
   const bool reinforcement = strategy::as<strategy::reinforcement>(options.strategy).has_value();
   for (auto section : alike) {
