@@ -117,7 +117,7 @@ TEST_CASE("defence: hosts warn at the start if a silent neighbour would end thei
     const auto swarm =
         written_scenario("swarm.nodes=6; aggregation.byzantine=1; " + settings, {3, 3});
     return std::ranges::count_if(actors::prepare(swarm.options, {}).run.warnings, [](auto& text) {
-      return text.starts_with("one silent node ends this run");
+      return text.starts_with("a node that stays silent");
     });
   };
   CHECK(warnings("topology.kind=ring") == 1);

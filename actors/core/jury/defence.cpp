@@ -111,11 +111,11 @@ std::vector<std::string> defence_warnings(const plan& run) {
               std::to_string(withstood);
     } else {
       if (ends_with_silent_peer(run, *rule, fewest)) {
-        warnings.push_back(
-            "one silent node ends this run: " + rule->name + " needs all " +
-            std::to_string(fewest) +
-            " updates that a node gets; use a mesh, a star, or gossip with topology.fanout: " +
-            std::to_string(3 * f) + ", or set rounds.quorum: 1 to accept that");
+        warnings.push_back("a node that stays silent on a connected host ends this run: " +
+                           rule->name + " needs all " + std::to_string(fewest) +
+                           " updates that a node gets; use a mesh, a star, or gossip with "
+                           "topology.fanout: " +
+                           std::to_string(3 * f));
       }
       continue;
     }

@@ -24,8 +24,9 @@ void require_request(const deleted_run& run, const roster& members, wall_time no
 void hub_core::erase(const hub_events::run_commanded& command) {
   const auto& id = command.stored.order.id;
   if (queue_.find(id) != nullptr) {
-    out_.emplace_back(hub_effects::answer{hub_effects::answer::outcome::wrong_state,
-                                          "cannot delete a run that waits or runs; stop it first"});
+    out_.emplace_back(hub_effects::answer{
+        hub_effects::answer::outcome::wrong_state,
+        "cannot delete run " + short_id(id) + ", which waits or runs; stop it first"});
     return;
   }
   owes_answer_ = true;

@@ -37,7 +37,7 @@ messages::result<std::map<std::string, column_factors>, std::string> read_site_f
 
 std::string unnamed_site_warning(const unit_factors& units) {
   return "the sites have different units (" + describe_sites(units) +
-         "), and these rows are read without a site's factors; --site NAME chooses";
+         "), and no site is named for these rows; --site NAME chooses";
 }
 
 }  // namespace starling::optimizers
