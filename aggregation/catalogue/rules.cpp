@@ -1,5 +1,6 @@
 #include "aggregation/catalogue/rules.hpp"
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <mutex>
@@ -227,6 +228,8 @@ std::string rule_name(const options::options& o) {
 messages::result<std::unique_ptr<rule>, std::string> make_rule(const aggregation_options& o) {
   auto last = make_rule(o.rule);
   if (!last || o.before.empty()) return last;
+  if (o.bucket == 0 && std::ranges::count(o.before, before::bucketing) > 0)
+    return messages::failure{std::string("bucketing needs an aggregation.bucket of at least 1")};
   std::vector<std::unique_ptr<pre_step>> before;
   for (const auto step : o.before) before.push_back(make_pre_step(step, o));
   return std::unique_ptr<rule>(

@@ -160,9 +160,10 @@ TEST_CASE("the note of rules that 0.4.0 writes is read whole") {
 
 TEST_CASE("a damaged note of rules is rejected") {
   auto ready = prepared_with("topology.kind=star");
-  for (const char* text : {"", "7", "1\n3", "1\n0 \"mean\" 0 0 2 10 0 0 0 0", "1\n3 \"nothing\" 0",
-                           "1\n3 \"mean\" 0 1e9", "1\n3 \"mean\" 0 1 9 2 10 0 0 0 0",
-                           "1\n3 \"krum\" 0 0 2 10 0 0 0 6"}) {
+  for (const char* text :
+       {"", "7", "1\n3", "1\n0 \"mean\" 0 0 2 10 0 0 0 0", "1\n3 \"nothing\" 0",
+        "1\n3 \"mean\" 0 1e9", "1\n3 \"mean\" 0 1 9 2 10 0 0 0 0", "1\n3 \"krum\" 0 0 2 10 0 0 0 6",
+        "1\n3 \"krum\" 0 1 1 0 10 0 0 0 1", "1\n3 \"krum\" 0 4 1 1 1 1 1e6 10 0 0 0 1"}) {
     CAPTURE(text);
     actors::checkpoint saved{};
     saved.notes["rules"] = text;

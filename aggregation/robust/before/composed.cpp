@@ -1,5 +1,6 @@
 #include "aggregation/robust/before/composed.hpp"
 
+#include <limits>
 #include <utility>
 
 namespace starling::aggregation {
@@ -12,7 +13,10 @@ composed::composed(std::vector<std::unique_ptr<pre_step>> before, std::unique_pt
 
 std::size_t composed::contributions_min(std::size_t byzantine) const {
   std::size_t enough = 1;
-  while (!takes(enough, byzantine)) enough *= 2;
+  constexpr auto unreachable = std::numeric_limits<std::size_t>::max();
+  for (; !takes(enough, byzantine); enough *= 2) {
+    if (enough > unreachable / 2) return unreachable;
+  }
   std::size_t few = enough / 2;
   while (few + 1 < enough) {
     const std::size_t between = few + (enough - few) / 2;
