@@ -77,7 +77,7 @@ std::string append_access(const std::filesystem::path& folder, const command_acc
   const auto lock = actors::file_lock::take(lock_file, {.waits = true, .creates_with = 0666});
   if (!lock) return lock.error().text;
   // A new signature would hide the change.
-  if (actors::verify_directory(folder, {}).status == actors::run_status::altered)
+  if (actors::verify_directory(folder, {}).status == run_status::altered)
     return folder.string() + ": it was altered, as `starling verify` shows; move it away";
   actors::audit_log_options options{actors::one_time_signer(), folder, {}, true};
   options.on_problem = [](const std::string& text) { print_warnings({text}); };
