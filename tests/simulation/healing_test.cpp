@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <span>
 #include <string>
 
 #include <doctest/doctest.h>
@@ -300,5 +301,17 @@ TEST_CASE("healing: up to f hosts cannot prevent the agreed model by omitting it
   const auto results = actors::run_scenario(drawn).results;
   CHECK(std::ranges::count_if(results, [](const auto& one) {
           return one.succeeded() && one.swarm_model.has_value();
+        }) == 4);
+}
+
+TEST_CASE("healing: a ratio of Byzantine nodes does not count guests for the agreed model") {
+  auto drawn = healing_swarm(
+      "gossip", "topology.fanout=6; aggregation.rule=median; aggregation.byzantine_ratio=0.34", 7,
+      3);
+  for (auto& seat : std::span(drawn.options.hosts.list).last(3))
+    seat = {seat.name, "", 1, "invited by a"};
+  const auto results = actors::run_scenario(drawn).results;
+  CHECK(std::ranges::count_if(results, [](const auto& one) {
+          return one.host <= "d" && one.succeeded() && one.swarm_model.has_value();
         }) == 4);
 }

@@ -112,7 +112,9 @@ bool run_agreement::combine_bundles() {
   }
   const messages::round_number round{record_.best_round > 0 ? record_.best_round : record_.rounds};
   const auto liars = plan_->liars_tolerated(round);
-  const auto f = liars > 0 ? plan_->live.rules->at(round)->byzantine(plan_->graph->nodes()) : 0;
+  std::size_t eligible = 0;  // a ratio is of these, since no guest's or observer's model counts
+  for (std::size_t i = 0; i < hosts_.size(); ++i) eligible += hosts_.weight(i);
+  const auto f = liars > 0 ? plan_->live.rules->at(round)->byzantine(eligible) : 0;
   if (all.size() <= 2 * f) {
     failure_ = "the swarm's model needs the models of " + std::to_string(2 * f + 1) +
                " nodes, and this host has " + std::to_string(all.size());
