@@ -140,7 +140,6 @@ void link_actor::run_receivers(std::span<const addressed_letter> due, receiver_t
       }
     });
     for (std::size_t i = 0; i < size; ++i) {
-      if (receivers[i]) wires_->batches->prefetch_receiver(actor_of(receivers[i]));
       if (const auto* update = std::get_if<messages::model_update>(&due[first + i].second->what))
         prefetch_storage(update->parameters);
     }

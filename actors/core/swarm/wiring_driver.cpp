@@ -30,6 +30,12 @@ supervised<node_actor>* as_node(const member_handle& member) {
                                                      : nullptr);
 }
 
+/// It reads the node's pointers, so only the thread that runs the node may call it.
+void prefetch_node_state(const caf::resumable& receiver) {
+  // NOLINTNEXTLINE(*-static-cast-downcast): all members are nodes
+  static_cast<const node_actor&>(receiver).core().prefetch();
+}
+
 direct_receivers nodes_as_receivers() {
   return {[](const member_handle& member) {
             if (!member) return;
@@ -38,7 +44,10 @@ direct_receivers nodes_as_receivers() {
           },
           [](const member_handle& member, const messages::letter& what, caf::execution_unit& unit) {
             auto* node = as_node(member);
-            return node->handle_if_idle(unit, [&] { node->hear(what); });
+            return node->handle_if_idle(unit, [&] {
+              prefetch_node_state(*node);
+              node->hear(what);
+            });
           }};
 }
 
@@ -54,10 +63,7 @@ void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>
   if (wires->batches && are_plain_peers && !run.home && !run.live.pool &&
       run.graph->nodes() >= enough * message_batches::receivers_in_a_row) {
     wires->batches->links_resume_receivers = true;
-    wires->batches->prefetch_receiver = [](const caf::resumable& receiver) {
-      // NOLINTNEXTLINE(*-static-cast-downcast): all members are nodes
-      static_cast<const node_actor&>(receiver).core().prefetch();
-    };
+    wires->batches->prefetch_receiver = prefetch_node_state;
     wires->batches->receivers = nodes_as_receivers();
   }
   for (std::size_t i = 0; i < count; ++i) {
