@@ -139,13 +139,10 @@ class Kiss(LibraryCase):
         self.assertGreater(min(result["accuracy"], other["accuracy"]), 0.9)
         self.assertEqual(other["agents"]["far"]["updates"], 12)
         self.assertGreaterEqual(stranger.boots[0][-1], 90)
-        # Loss can keep a trained model from a board until the restart, but most have one to lose.
-        held = [sum(board.boots, [])[count - 1] for board, count in zip(boards, before)]
-        self.assertGreaterEqual(sorted(held)[1], 90, held)
         for board, counts, count in zip(boards, (result["agents"][name] for name in names), before):
             seen = sum(board.boots, [])
             self.assertEqual(seen[0], -1)
-            self.assertGreaterEqual(min(seen[count:]), 90, board.boots)
+            self.assertGreaterEqual(min(seen[count - 1:]), 90, board.boots)
             self.assertGreaterEqual(counts["updates"], 3)
             self.assertNotIn("rounds_without_training", counts)
             self.assertGreater(counts["broadcast_models"], 0)
