@@ -315,3 +315,23 @@ TEST_CASE("healing: a ratio of Byzantine nodes does not count guests for the agr
           return one.host <= "d" && one.succeeded() && one.swarm_model.has_value();
         }) == 4);
 }
+
+TEST_CASE("healing: a host counts every round while one of its nodes is absent") {
+  for (const std::string seed : {"1", "2", "3", "4"}) {
+    CAPTURE(seed);
+    auto drawn = written_scenario(
+        "topology.kind=gossip; topology.fanout=4; swarm.nodes=6; rounds.max=10; "
+        "aggregation.rule=median; aggregation.byzantine=1; "
+        "faults.absences=[{node: 2, from: 3, until: 100}]; swarm.seed=" +
+            seed,
+        {2, 2, 2});
+    drawn.options.hosts.agree_on_model = true;
+    const auto results = actors::run_scenario(drawn).results;
+    REQUIRE(results.size() == 3);
+    for (const auto& one : results) {
+      CHECK(one.succeeded());
+      CHECK(one.rounds == 10);
+      CHECK(has_warning_about(one, "the models of 5 of 6 nodes"));
+    }
+  }
+}

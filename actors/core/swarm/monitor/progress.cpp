@@ -122,6 +122,9 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
     }
   } else if (node) {
     pass(report.member, number);
+    away_.erase(report.member);
+    if (report.what == member_report::kind::away && plan_->home && !plan_->votes())
+      away_.insert(report.member);
   }
   return close_ready(now);
 }
@@ -280,7 +283,14 @@ std::size_t progress::passed_or_silent() const {
     return one.value < passed_.size() && plan_->lives_here(one) && !down_[one.value] &&
            passed_[one.value] < first_open_;
   };
-  return r.passed + static_cast<std::size_t>(std::ranges::count_if(r.silent, is_behind));
+  const auto done = r.passed + static_cast<std::size_t>(std::ranges::count_if(r.silent, is_behind));
+  if (done + away_.size() < live()) return done;
+  // Only those who expect a node's update find it silent, and they may all live on other hosts.
+  const auto still_away = std::ranges::count_if(away_, [&](node_id one) {
+    return is_behind(one) && !std::ranges::binary_search(r.silent, one) &&
+           plan_->roster().away(one, {first_open_});
+  });
+  return done + static_cast<std::size_t>(still_away) == live() ? live() : done;
 }
 
 void progress::note(audit_record record) {

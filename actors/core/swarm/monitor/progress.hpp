@@ -252,6 +252,7 @@ class progress {
   mutable std::uint64_t examples_evaluated_ = 0;  ///< By the last evaluation of external members.
   std::set<messages::node_id> wrongly_shaped_;
   std::set<messages::node_id> ever_silent_;
+  std::set<messages::node_id> away_;             ///< On hosts: the nodes whose last report said so.
   std::shared_ptr<result_agreement> agreement_;  ///< Null in one process.
   std::deque<judged_round> undecided_;
   std::shared_ptr<const root_term> term_;
