@@ -1,3 +1,4 @@
+#include <span>
 #include <string>
 
 #include <doctest/doctest.h>
@@ -125,6 +126,23 @@ TEST_CASE("defence: hosts warn at the start if a silent neighbour would end thei
   CHECK(warnings("topology.kind=gossip; topology.fanout=3") == 0);
   CHECK(warnings("topology.kind=ring; rounds.quorum=1") == 0);
   CHECK(warnings("topology.kind=mesh") == 0);
+}
+
+TEST_CASE("defence: hosts warn at the start if too few models may make the agreed one") {
+  const auto warnings = [](std::size_t guests) {
+    auto swarm = written_scenario(
+        "swarm.nodes=7; topology.kind=gossip; topology.fanout=6; aggregation.rule=median; "
+        "aggregation.byzantine=2",
+        std::vector<std::size_t>(7, 1));
+    swarm.options.hosts.agree_on_model = true;
+    for (auto& seat : std::span(swarm.options.hosts.list).last(guests))
+      seat = {seat.name, "", 1, "invited by a"};
+    return std::ranges::count_if(actors::prepare(swarm.options, {}).run.warnings, [](auto& text) {
+      return text.starts_with("the hosts will agree on no model: it needs the models of 5 nodes");
+    });
+  };
+  CHECK(warnings(2) == 0);
+  CHECK(warnings(3) == 1);
 }
 
 TEST_CASE("defence: a missing update does not lower f") {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/core/identity/run_identity.hpp"
 #include "actors/core/plan/plug_ins.hpp"
 #include "aggregation/catalogue/rules.hpp"
 
@@ -10,12 +11,51 @@ namespace starling::actors {
 
 namespace {
 
+struct defending_rule {
+  std::shared_ptr<const rule_in_force> rule;
+  std::size_t byzantine;
+};
+
+/// The rules of the run that are meant to withstand at least one node.
+std::vector<defending_rule> defending_rules(const plan& run) {
+  const auto& how = run.options.aggregation;
+  auto schedule = how.changes;
+  schedule.push_back({{1}, aggregation::rule_name(how.rule), {}, how.before});
+  std::vector<defending_rule> found;
+  for (const auto& entry : schedule) {
+    const auto rule = run.live.rules->at(entry.round);
+    const auto f = rule->byzantine(run.options.nodes - run.roster().observers());
+    if (rule->defends && f > 0 && !run.live.terms.heard.empty()) found.push_back({rule, f});
+  }
+  return found;
+}
+
+/// How many Byzantine updates the smallest aggregation withstands.
+std::size_t withstood_by_all(const plan& run, const rule_in_force& rule) {
+  const auto fewest = *run.live.terms.heard.begin();
+  return std::min((fewest - 1) / 2, byzantine_among(rule, *rule.make(), run.live.terms, fewest));
+}
+
 /// Between hosts, where a node's neighbours are fewer than the swarm, and the rule needs them all.
 bool ends_with_silent_peer(const plan& run, const rule_in_force& rule, std::size_t updates) {
   const auto& o = run.options;
   return !o.hosts.list.empty() && run.graph->aggregators() == 0 && updates < o.nodes &&
          o.rounds.spares_silent_senders() && !o.secure_aggregation.enabled &&
          silent_senders_max(rule, *rule.make(), updates) == 0;
+}
+
+/// Peers make the swarm's model without the models of guests and observers. Empty if they can.
+std::string swarm_model_warning(const plan& run) {
+  const auto& hosts = run.options.hosts;
+  const messages::round_number last{run.options.rounds.max};
+  if (hosts.list.empty() || !hosts.agree_on_model || has_one_model(run)) return {};
+  std::size_t nodes = 0;
+  for (const auto& host : hosts.list) nodes += host.is_site() ? host.nodes : 0;
+  const auto f = run.live.rules->at(last)->byzantine(nodes);
+  if (run.liars_tolerated(last) == 0 || nodes > 2 * f) return {};
+  return "the hosts will agree on no model: it needs the models of " + std::to_string(2 * f + 1) +
+         " nodes, and there are " + std::to_string(nodes) +
+         " without guests and observers; lower aggregation.byzantine, or list more hosts";
 }
 
 /// The filter costs n² d, and many updates average out well enough without it.
@@ -90,18 +130,11 @@ void choose_defence(plan& run) {
 }
 
 std::vector<std::string> defence_warnings(const plan& run) {
-  const auto& how = run.options.aggregation;
   const auto& terms = run.live.terms;
-  auto schedule = how.changes;
-  schedule.push_back({{1}, aggregation::rule_name(how.rule), {}, how.before});
   std::vector<std::string> warnings;
-  for (const auto& entry : schedule) {
-    const auto rule = run.live.rules->at(entry.round);
-    const auto f = rule->byzantine(run.options.nodes - run.roster().observers());
-    if (!rule->defends || f == 0 || terms.heard.empty()) continue;
+  for (const auto& [rule, f] : defending_rules(run)) {
     const auto fewest = *terms.heard.begin();
-    const auto withstood =
-        std::min((fewest - 1) / 2, byzantine_among(*rule, *rule->make(), terms, fewest));
+    const auto withstood = withstood_by_all(run, *rule);
     auto text = rule->name + " cannot withstand " + std::to_string(f) + " Byzantine " +
                 (f == 1 ? "node" : "nodes");
     if (rule->make()->traits().unbounded) {
@@ -110,17 +143,27 @@ std::vector<std::string> defence_warnings(const plan& run) {
       text += " here: an aggregation of " + std::to_string(fewest) + " updates withstands only " +
               std::to_string(withstood);
     } else {
-      if (ends_with_silent_peer(run, *rule, fewest)) {
-        warnings.push_back("a node that stays silent on a connected host ends this run: " +
-                           rule->name + " needs all " + std::to_string(fewest) +
-                           " updates that a node gets; use a mesh, a star, or gossip with "
-                           "topology.fanout: " +
-                           std::to_string(3 * f));
-      }
       continue;
     }
     warnings.push_back(text + "; set only aggregation.byzantine, and Starling chooses a defence");
   }
+  return warnings;
+}
+
+std::vector<std::string> defence_warnings_on_hosts(const plan& run) {
+  std::vector<std::string> warnings;
+  for (const auto& [rule, f] : defending_rules(run)) {
+    const auto fewest = *run.live.terms.heard.begin();
+    if (rule->make()->traits().unbounded || withstood_by_all(run, *rule) < f ||
+        !ends_with_silent_peer(run, *rule, fewest))
+      continue;
+    warnings.push_back("a node that stays silent on a connected host ends this run: " + rule->name +
+                       " needs all " + std::to_string(fewest) +
+                       " updates that a node gets; use a mesh, a star, or gossip with "
+                       "topology.fanout: " +
+                       std::to_string(3 * f));
+  }
+  if (auto text = swarm_model_warning(run); !text.empty()) warnings.push_back(std::move(text));
   return warnings;
 }
 

@@ -16,4 +16,7 @@ void choose_defence(plan& run);
 /// One sentence for each rule of the run that cannot keep the bound that its settings suggest.
 std::vector<std::string> defence_warnings(const plan& run);
 
+/// One sentence for each way in which a defence that keeps its bound may leave hosts no result.
+std::vector<std::string> defence_warnings_on_hosts(const plan& run);
+
 }  // namespace starling::actors

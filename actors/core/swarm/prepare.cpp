@@ -316,6 +316,8 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
   add_changes(run);
   if (!own.rules) {
     for (auto& text : defence_warnings(run)) run.warn(run_cause::weak_defence, std::move(text));
+    for (auto& text : defence_warnings_on_hosts(run))
+      run.warn(run_cause::weak_defence, std::move(text));
   }
   if (run.votes() && run.options.rounds.quorum <= 0.5) {
     run.warn(
