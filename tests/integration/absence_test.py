@@ -109,7 +109,7 @@ class Absence(unittest.TestCase):
                 self.begin(100, topology)
                 self.fleet.signal("c", signal.SIGTERM)
                 self.assertEqual(self.fleet.wait("c"), {"c": 1})
-                self.hears("a", "host c: has left; its nodes are no longer awaited")
+                self.hears("a", "host c: has left for now; its nodes are no longer awaited")
                 self.succeed("a", "b")
                 self.assertEqual(self.fleet.result("a")["rounds"], 100)
                 self.assertNotIn("host c: no connection", self.fleet.log("a"))
