@@ -21,6 +21,10 @@ void start_again(char** arguments);
 /// for ever, and the process cannot exit. Child processes get the environment as it was.
 void restart_without_blas_threads_if_limited(char** arguments);
 
+/// Newer releases of OpenBLAS retry even before `main`. This restarts the process in time, or ends
+/// it with a message if not even one buffer fits. It belongs in an executable's `.preinit_array`.
+void check_limits_before_blas_loads(int count, char** arguments, char** environment);
+
 /// How many threads are to work where `asked` are asked for; 0: one per usable core. At most as
 /// many as may call OpenBLAS at once: with more of them it fails.
 std::size_t threads_to_use(std::size_t asked);
