@@ -281,6 +281,24 @@ TEST_CASE("healing: a slow branch that its parent does without is not counted") 
   }
 }
 
+TEST_CASE("healing: a site in two branches counts only if the branch of its update was used") {
+  // Host b has node 2 in the slow branch, and node 3, which sends nothing, in one that is used.
+  auto drawn = written_scenario(
+      "topology.kind=hierarchical; topology.layers=2; topology.branching=3; swarm.nodes=9; "
+      "rounds.max=8; rounds.quorum=0.6; faults.absences=[{node: 3, from: 1, until: 9}]",
+      {2, 2, 2, 3});
+  auto& o = drawn.options;
+  o.faults.work = 1s;
+  o.faults.slow = 3;
+  o.faults.slow_factor = 3;
+  o.rounds.wait_for_emulation = true;
+  for (const bool is_apart : {false, true}) {
+    CAPTURE(is_apart);
+    if (is_apart) o.hosts.list[3].role = host_role::aggregator;
+    CHECK(counts_of(healed_results(drawn, 4).front()) == std::vector<std::uint64_t>{0, 0, 8, 8});
+  }
+}
+
 TEST_CASE("healing: one lying node of a host's two does not choose a mesh's agreed model") {
   for (std::uint64_t rounds = 2; rounds < 8; ++rounds) {  // the hashes' order differs
     auto drawn = written_scenario(

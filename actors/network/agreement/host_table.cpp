@@ -28,6 +28,11 @@ std::string data_mark_of(const plan& run) {
          messages::to_hex(messages::blake3(signature.bytes())).substr(0, 32);
 }
 
+/// `place`: among the groups of the host.
+std::string group_note(const std::string& host, std::size_t place, std::size_t layer) {
+  return (place == 0 ? "" : "group " + std::to_string(place + 1) + ' ') + usage_note(host, layer);
+}
+
 std::string hash_of_record(const agreed_record& record) {
   const auto bytes = record_bytes(record);
   return messages::to_hex(messages::blake3(std::as_bytes(std::span(bytes))));
@@ -81,6 +86,13 @@ void host_table::load(const std::map<std::string, std::string>& notes) {
       usage_.add(usage_.entry_of(i, layer),
                  above == notes.end() ? known : round_set::from_text(above->second));
     }
+    const auto groups = usage_.groups_of(i);
+    for (std::size_t place = 1; place < groups.size(); ++place) {
+      for (std::size_t layer = 0; layer < usage_.layers(); ++layer) {
+        if (const auto note = notes.find(group_note(name, place, layer)); note != notes.end())
+          usage_.add(usage_.entry_of(groups[place], layer), round_set::from_text(note->second));
+      }
+    }
     if (const auto mark = notes.find("data mark of " + name); mark != notes.end())
       entries_[i].data_mark = mark->second;
     if (last < entries_[i].last_round) continue;
@@ -101,8 +113,15 @@ void host_table::save_into(std::map<std::string, std::string>& notes) const {
     notes["rounds of " + plan_->options.hosts.list[i].name] =
         std::to_string(entries_[i].rounds) + ' ' + std::to_string(entries_[i].last_round);
     const auto& name = plan_->options.hosts.list[i].name;
-    for (std::size_t layer = 0; layer < usage_.layers(); ++layer)
-      notes[usage_note(name, layer)] = usage_.of(usage_.entry_of(i, layer)).to_text();
+    const auto groups = usage_.groups_of(i);
+    const auto counted = usage_.rounds_of(i);
+    for (std::size_t place = 0; place < groups.size(); ++place) {
+      for (std::size_t layer = 0; layer < usage_.layers(); ++layer) {
+        auto rounds = usage_.of(usage_.entry_of(groups[place], layer));
+        if (place == 0) rounds.insert(counted);  // under another list, it may be the only group
+        notes[group_note(name, place, layer)] = rounds.to_text();
+      }
+    }
     if (!entries_[i].data_mark.empty()) notes["data mark of " + name] = entries_[i].data_mark;
   }
 }
@@ -128,7 +147,10 @@ void host_table::count_senders(const member_report& report) {
   }
   // The root counts too, because this host may be gone or have restarted when the run ends.
   if (report.member.value < nodes || plan_->home->root() == here_ || accepted.empty()) return;
-  post({.what = agreement_message::senders, .number = report.round.value, .bytes = accepted},
+  post({.what = agreement_message::senders,
+        .number = report.round.value,
+        .size = report.member.value,
+        .bytes = accepted},
        plan_->home->root());
 }
 
@@ -154,7 +176,7 @@ void host_table::count_usage_of(const member_report& report) {
     if (is_peer && host == here_ && !is_alone) continue;
     round_set used;
     used.insert(round.value, round.value);
-    usage_.add(host, used);
+    usage_.add(usage_.group_of(report.senders[i]), used);
   }
 }
 
@@ -229,9 +251,10 @@ void host_table::count_below(std::size_t host, const agreement_message& message)
         message.bytes[home.host_of(node)] == 0)
       continue;
     count_round(home.host_of(node), message.number);
+    if (message.size != 0 && message.size != above->value) continue;  // of another aggregator there
     round_set used;
     if (message.number <= plan_->options.rounds.max) used.insert(message.number, message.number);
-    usage_.add(home.host_of(node), used);
+    usage_.add(usage_.group_of(node), used);
   }
 }
 

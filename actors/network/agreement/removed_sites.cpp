@@ -24,7 +24,13 @@ removed_sites::removed_sites(const plan& run) : rounds_max_(run.options.rounds.m
 void removed_sites::load(const std::map<std::string, std::string>& notes) {
   for (auto& [name, rounds] : sites_) {
     const auto found = notes.find(usage_note(name, 0));
-    if (found != notes.end()) rounds.insert(round_set::from_text(found->second));
+    if (found == notes.end()) continue;
+    auto counted = round_set::from_text(found->second);
+    for (std::size_t layer = 1; notes.contains(usage_note(name, layer)); ++layer) {
+      const auto above = round_set::from_text(notes.at(usage_note(name, layer)));
+      counted = counted.without(counted.without(above));
+    }
+    rounds.insert(counted);
   }
 }
 

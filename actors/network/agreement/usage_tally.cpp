@@ -24,8 +24,41 @@ round_set intersection_of(const round_set& a, const round_set& b) {
 usage_tally::usage_tally(std::shared_ptr<const plan> shared)
     : plan_(std::move(shared)),
       layers_(counted_layers(*plan_)),
-      known_(layers_ * plan_->home->hosts()),
+      groups_(groups_in(*plan_)),
+      known_(layers_ * groups_.size()),
       claims_(known_.size()) {}
+
+std::vector<usage_tally::node_group> usage_tally::groups_in(const plan& run) {
+  std::vector<node_group> groups(run.home->hosts());
+  const bool has_branches = counted_layers(run) > 1;
+  std::uint32_t first = 0;
+  for (std::size_t site = 0; site < run.home->hosts(); ++site) {
+    groups[site] = {site, {first}};
+    const auto end = first + static_cast<std::uint32_t>(run.home->nodes_of(site));
+    for (auto node = first + 1; has_branches && node < end; ++node) {
+      if (run.graph->parent({node}) != run.graph->parent({node - 1}))
+        groups.push_back({site, {node}});
+    }
+    first = end;
+  }
+  return groups;
+}
+
+std::vector<std::size_t> usage_tally::groups_of(std::size_t site) const {
+  std::vector<std::size_t> found{site};
+  const auto others = std::span(groups_).subspan(plan_->home->hosts());
+  for (const auto& one : std::ranges::equal_range(others, site, {}, &node_group::site))
+    found.push_back(static_cast<std::size_t>(&one - groups_.data()));
+  return found;
+}
+
+std::size_t usage_tally::group_of(messages::node_id node) const {
+  const auto site = plan_->home->host_of(node);
+  const auto others = std::span(groups_).subspan(plan_->home->hosts());
+  const auto before = static_cast<std::size_t>(
+      std::ranges::upper_bound(others, node, {}, &node_group::first) - others.begin());
+  return before > 0 && others[before - 1].site == site ? plan_->home->hosts() + before - 1 : site;
+}
 
 void usage_tally::add(std::size_t entry, const round_set& rounds) {
   const auto added = rounds.without(known_[entry]);
@@ -46,8 +79,12 @@ void usage_tally::add_branch(messages::node_id branch, std::uint64_t round) {
   }
   round_set used;
   used.insert(round, round);
-  for (auto site = plan_->home->host_of(first); site <= plan_->home->host_of(last); ++site)
-    add(entry_of(site, layer), used);
+  for (auto site = plan_->home->host_of(first); site <= plan_->home->host_of(last); ++site) {
+    for (const auto group : groups_of(site)) {
+      if (first <= groups_[group].first && groups_[group].first <= last)
+        add(entry_of(group, layer), used);
+    }
+  }
 }
 
 void usage_tally::confirm(std::size_t site, std::uint64_t round) {
@@ -58,11 +95,20 @@ void usage_tally::confirm(std::size_t site, std::uint64_t round) {
   add(site, intersection_of(repeated, claimed->second));
 }
 
+round_set usage_tally::whole_paths(std::size_t site,
+                                   const std::function<round_set(std::size_t)>& known) const {
+  round_set all;
+  for (const auto group : groups_of(site)) {
+    auto rounds = known(group);
+    for (std::size_t layer = 1; layer < layers_; ++layer)
+      rounds = intersection_of(rounds, known(entry_of(group, layer)));
+    all.insert(rounds);
+  }
+  return all;
+}
+
 round_set usage_tally::rounds_of(std::size_t site) const {
-  auto rounds = known_[site];
-  for (std::size_t layer = 1; layer < layers_; ++layer)
-    rounds = intersection_of(rounds, known_[entry_of(site, layer)]);
-  return rounds;
+  return whole_paths(site, [this](std::size_t entry) { return known_[entry]; });
 }
 
 /// In gossip or a ring a single host may have seen an update, so nobody could back its word.
@@ -73,13 +119,10 @@ std::size_t usage_tally::doubted() const {
 
 bool usage_tally::is_trusted(std::size_t host, std::size_t entry) const {
   const auto& home = *plan_->home;
-  const auto site = entry % home.hosts();
+  const auto& [site, first] = groups_[entry % groups_.size()];
   if (doubted() == 0 || (plan_->graph->aggregators() > 0 && host == home.root())) return true;
-  messages::node_id first{0};
-  for (std::size_t before = 0; before < site; ++before)
-    first.value += static_cast<std::uint32_t>(home.nodes_of(before));
   auto above = home.nodes_of(site) > 0 ? plan_->graph->parent(first) : std::nullopt;
-  for (auto layer = entry / home.hosts(); above && layer > 0; --layer)
+  for (auto layer = entry / groups_.size(); above && layer > 0; --layer)
     above = plan_->graph->parent(*above);
   return above && !home.moves_with_root(*above) && home.first_host_of(*above) == host;
 }
@@ -126,10 +169,7 @@ std::uint64_t usage_tally::count(std::size_t site, std::span<const claim> report
     return round_set::backed_by(claims,
                                 std::min(doubted(), (std::max<std::size_t>(total, 1) - 1) / 2));
   };
-  auto rounds = backed(site);
-  for (std::size_t layer = 1; layer < layers_; ++layer)
-    rounds = intersection_of(rounds, backed(entry_of(site, layer)));
-  return rounds.count(last_round);
+  return whole_paths(site, backed).count(last_round);
 }
 
 }  // namespace starling::actors

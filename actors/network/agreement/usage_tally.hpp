@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <span>
@@ -12,8 +13,9 @@ namespace starling::actors {
 
 /// For each site, the rounds in which others have used a trained update of it, as far as this host
 /// knows. Hosts share what they know, so the counts outlast any one of them.
-/// In a hierarchy a round counts if every layer has used the site's branch, so each layer has an
-/// entry for each site. The first layer's entries have the sites' own numbers.
+/// In a hierarchy a round counts if every layer has used the same branch of the site. So each layer
+/// has an entry for each group: a site's nodes below one aggregator. A site's first group, and its
+/// entry in the first layer, have the site's own number.
 class usage_tally {
  public:
   explicit usage_tally(std::shared_ptr<const plan> shared);
@@ -28,8 +30,11 @@ class usage_tally {
   void hear(std::size_t host, std::span<const site_usage> claimed, bool is_whole);
 
   [[nodiscard]] std::size_t layers() const { return layers_; }
-  [[nodiscard]] std::size_t entry_of(std::size_t site, std::size_t layer) const {
-    return layer * plan_->home->hosts() + site;
+  [[nodiscard]] std::size_t group_of(messages::node_id node) const;
+  /// In the order of their nodes; at least one.
+  [[nodiscard]] std::vector<std::size_t> groups_of(std::size_t site) const;
+  [[nodiscard]] std::size_t entry_of(std::size_t group, std::size_t layer) const {
+    return layer * groups_.size() + group;
   }
   [[nodiscard]] const round_set& of(std::size_t entry) const { return known_[entry]; }
   /// The rounds that count for a site, by what this host knows.
@@ -48,12 +53,22 @@ class usage_tally {
                                     std::uint64_t last_round) const;
 
  private:
+  struct node_group {
+    std::size_t site = 0;
+    messages::node_id first;  ///< Means nothing for a site without nodes.
+  };
+
+  [[nodiscard]] static std::vector<node_group> groups_in(const plan& run);
+  /// The rounds that `known` gives for every layer of one of the site's groups.
+  [[nodiscard]] round_set whole_paths(std::size_t site,
+                                      const std::function<round_set(std::size_t)>& known) const;
   /// Whether the word of `host` alone is enough for `entry`.
   [[nodiscard]] bool is_trusted(std::size_t host, std::size_t entry) const;
   [[nodiscard]] std::size_t doubted() const;
 
   std::shared_ptr<const plan> plan_;
   std::size_t layers_;
+  std::vector<node_group> groups_;  ///< The first of each site, and then the others in order.
   std::vector<round_set> known_;
   std::map<std::size_t, round_set> news_;
   /// By entry and host: the claims that need the backing of others.

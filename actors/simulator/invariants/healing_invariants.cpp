@@ -48,6 +48,17 @@ std::size_t host_of(const run_history& history, node_id node) {
   return host;
 }
 
+/// A site, and the place of a node's aggregator among those of the site's nodes.
+using site_branch = std::pair<std::size_t, std::uint32_t>;
+
+site_branch branch_of(const run_history& history, const topology& graph, node_id node) {
+  const auto site = host_of(history, node);
+  if (graph.aggregators() == 0) return {site, 0};
+  auto first = node;
+  while (first.value > 0 && host_of(history, {first.value - 1}) == site) --first.value;
+  return {site, graph.parent(node).value().value - graph.parent(first).value().value};
+}
+
 struct trained_update {
   node_id sender;
   std::uint64_t round = 0;
@@ -69,13 +80,13 @@ struct tally {
   std::set<std::tuple<node_id, node_id, std::uint64_t>> arrived;  ///< From, to, trained in round.
   std::size_t events_seen = 0;
   std::map<std::size_t, std::size_t> last_round_after;  ///< By host: after so many events.
-  /// By site: the rounds that any process has used.
-  std::map<std::size_t, std::set<std::uint64_t>> ever_used;
-  /// By site, round and host: the uses in that host's last process.
-  std::map<std::size_t, std::map<std::uint64_t, std::set<std::size_t>>> used;
-  /// By site, round and upper layer of a hierarchy: the hosts that have used the site's branch in
-  /// their last process. An entry without hosts stands for an earlier process.
-  std::map<std::size_t, std::map<std::uint64_t, std::map<std::size_t, std::set<std::size_t>>>>
+  /// The rounds that any process has used.
+  std::map<site_branch, std::set<std::uint64_t>> ever_used;
+  /// By round and host: the uses in that host's last process.
+  std::map<site_branch, std::map<std::uint64_t, std::set<std::size_t>>> used;
+  /// By round and upper layer of a hierarchy: the hosts that have used the branch in their last
+  /// process. An entry without hosts stands for an earlier process.
+  std::map<site_branch, std::map<std::uint64_t, std::map<std::size_t, std::set<std::size_t>>>>
       passed;
 };
 
@@ -90,7 +101,7 @@ void note_branch(const run_history& history, const topology& graph, node_id bran
   for (node_id node{0}; node.value < graph.nodes(); ++node.value) {
     std::size_t layer = 0;
     for (auto above = graph.parent(node); above; above = graph.parent(*above), ++layer) {
-      if (*above == branch) all.passed[host_of(history, node)][round][layer].insert(user);
+      if (*above == branch) all.passed[branch_of(history, graph, node)][round][layer].insert(user);
     }
   }
 }
@@ -104,10 +115,10 @@ void note_uses(const run_history& history, const topology& graph, const member_r
       if (round > 0) note_branch(history, graph, sender, report.round.value, user, all);
     } else if (all.arrived.contains({sender, report.member, round})) {
       const auto counted_in = graph.aggregators() > 0 ? report.round.value : round;
-      all.ever_used[host_of(history, sender)].insert(counted_in);
+      all.ever_used[branch_of(history, graph, sender)].insert(counted_in);
       // A slow node may go on after its host has its result.
       if (all.events_seen <= all.last_round_after[user] || graph.aggregators() > 0)
-        all.used[host_of(history, sender)][counted_in].insert(user);
+        all.used[branch_of(history, graph, sender)][counted_in].insert(user);
     }
   }
 }
@@ -297,16 +308,21 @@ void check_counts(const run_history& history, invariant_checks& checks) {
     const auto is_site = [](const host_options& host) { return host.nodes > 0; };
     for (std::size_t site = 0;
          site < record.sites.size() && std::ranges::count_if(o.hosts.list, is_site) > 1; ++site) {
-      std::uint64_t most = 0;
-      std::uint64_t least = 0;
-      for (const auto round : all.ever_used[site]) {
-        const auto& above = all.passed[site][round];
-        if (round > record.rounds || above.size() < upper_layers) continue;
-        ++most;
-        const auto is_known = [&](const auto& layer) { return weight_of(layer.second) > 0; };
-        if (weight_of(all.used[site][round]) > doubted && std::ranges::all_of(above, is_known))
-          ++least;
+      std::set<std::uint64_t> possible;
+      std::set<std::uint64_t> certain;
+      const auto is_known = [&](const auto& layer) { return weight_of(layer.second) > 0; };
+      for (const auto& [branch, rounds] : all.ever_used) {
+        if (branch.first != site) continue;
+        for (const auto round : rounds) {
+          const auto& above = all.passed[branch][round];
+          if (round > record.rounds || above.size() < upper_layers) continue;
+          possible.insert(round);
+          if (weight_of(all.used[branch][round]) > doubted && std::ranges::all_of(above, is_known))
+            certain.insert(round);
+        }
       }
+      const auto most = possible.size();
+      const auto least = certain.size();
       const auto count = record.sites[site].rounds;
       checks.check(invariant::true_counts, least <= count && count <= most, [&] {
         return "host " + result.host + " signs " + std::to_string(count) + " rounds of " +
