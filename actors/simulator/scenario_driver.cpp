@@ -150,7 +150,7 @@ void end_host_fault(simulated_hosts& hosts, const host_fault& fault) {
                   fault.what == host_fault::kind::resume || fault.what >= host_fault::kind::stop);
   } catch (const invalid_swarm& e) {
     const bool had_finished = e.key() == "rounds.max";  // its checkpoint is of the last round
-    if (!is_budget_spent(e) && !had_finished) throw;
+    if (!had_finished) throw;
   }
 }
 

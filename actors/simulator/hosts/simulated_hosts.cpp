@@ -1,4 +1,5 @@
 #include "actors/simulator/hosts/simulated_hosts.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "messages/codec/encode.hpp"
 
 #include <algorithm>
@@ -44,8 +45,15 @@ void simulated_hosts::run_for(messages::duration time) {
 }
 
 void simulated_hosts::start(std::size_t host, std::shared_ptr<const checkpoint> resumed) {
-  auto run = plans_(host, std::move(resumed));
   auto& self = hosts_[host];
+  plan run;
+  try {
+    run = plans_(host, std::move(resumed));
+  } catch (const invalid_swarm& e) {
+    // As a real one, a process does not start again where its ledger has no room for a round.
+    if (self.starts == 0 || e.key() != "privacy.epsilon") throw;
+    return;
+  }
   ++self.starts;
   recorder_->at_host(host);
   recorder_->record(run_history::started{run.graph, {run.rounds_before()}});

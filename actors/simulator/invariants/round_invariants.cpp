@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
+#include <utility>
 
 #include "actors/core/plan/round_roster.hpp"
 #include "actors/network/host/muster.hpp"
@@ -34,6 +36,17 @@ class round_checker {
       graphs_[host_] = start->graph.get();
     } else if (std::holds_alternative<run_history::connection_lost>(event.what)) {
       all_hosts_present_ = false;
+    }
+  }
+
+  /// A step's reports are recorded before its letters, though a request may have come first.
+  void note_requests(std::span<const run_history::event> rest_of_step) {
+    for (const auto& event : rest_of_step) {
+      if (std::holds_alternative<member_report>(event.what)) continue;
+      const auto* out = std::get_if<run_history::sent>(&event.what);
+      if (out == nullptr || event.at != rest_of_step.front().at) return;
+      if (const auto* request = std::get_if<messages::request_update>(&out->message.what))
+        asked_.emplace(out->message.from, request->round, out->message.to);
     }
   }
 
@@ -276,7 +289,12 @@ class round_checker {
 
 void check_rounds(const run_history& history, invariant_checks& checks) {
   round_checker checker(history, checks);
-  for (const auto& event : history.events) checker.step(event);
+  bool follows_report = false;
+  for (std::span rest(history.events); !rest.empty(); rest = rest.subspan(1)) {
+    const bool is_report = std::holds_alternative<member_report>(rest.front().what);
+    if (!std::exchange(follows_report, is_report) && is_report) checker.note_requests(rest);
+    checker.step(rest.front());
+  }
 }
 
 }  // namespace starling::actors
