@@ -32,6 +32,19 @@ bool stopped_early(const agreed_record& record) {
   return static_cast<stop_reason>(record.stopped_by) != stop_reason::rounds_done;
 }
 
+/// Whether a host that is still to sign reaches one whose report has not come here. It may wait for
+/// that report for as long as this host would wait for its signature.
+bool may_others_await_reports(const host_table& hosts) {
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    if (!hosts[i].report || hosts[i].signature) continue;
+    const auto& sites = hosts[i].report->record.sites;
+    for (std::size_t other = 0; other < sites.size(); ++other) {
+      if (sites[other].state == "finished" && !hosts[other].report) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 run_agreement::run_agreement(std::shared_ptr<const plan> shared)
@@ -376,7 +389,8 @@ void run_agreement::sign(time_point now) {
                complete ? hosts_[here_].epsilon : hosts_.largest_privacy(record_.rounds).first);
   hosts_.send({agreement_message::signature, ++attempt_, model.bytes().size(),
                sign_record(record_, *plan_->agreement->key), record_});
-  due_ = now + plan_->options.hosts.finish_within;
+  const int periods = !root_ && attempt_ == 1 && may_others_await_reports(hosts_) ? 2 : 1;
+  due_ = now + periods * plan_->options.hosts.finish_within;
   phase_ = phase::signing;
 }
 
