@@ -47,8 +47,9 @@ std::vector<usage_tally::node_group> usage_tally::groups_in(const plan& run) {
 std::vector<std::size_t> usage_tally::groups_of(std::size_t site) const {
   std::vector<std::size_t> found{site};
   const auto others = std::span(groups_).subspan(plan_->home->hosts());
-  for (const auto& one : std::ranges::equal_range(others, site, {}, &node_group::site))
-    found.push_back(static_cast<std::size_t>(&one - groups_.data()));
+  for (auto one = std::ranges::lower_bound(others, site, {}, &node_group::site);
+       one != others.end() && one->site == site; ++one)
+    found.push_back(plan_->home->hosts() + static_cast<std::size_t>(one - others.begin()));
   return found;
 }
 
