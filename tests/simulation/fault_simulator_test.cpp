@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -176,4 +177,16 @@ TEST_CASE("a vote outlasts an absent leader, however short the deadlines are") {
       scenario_with("topology.kind=mesh; coordination.mode=vote; rounds.quorum=0.7; "
                     "rounds.deadline=50ms; faults.absences=[{node: 3, from: 2, until: 4}]"));
   CHECK(history.results.at(0).succeeded());
+}
+
+TEST_CASE("simulator: a host warns if it takes a model that too few nodes vouch for") {
+  const auto history =
+      actors::run_scenario(actors::draw_scenario(270140387, deploy::small_swarm_reader()));
+  std::set<std::string> warned;
+  for (const auto& result : history.results) {
+    for (const auto& text : result.warnings) {
+      if (text.starts_with("this host has taken the final model")) warned.insert(result.host);
+    }
+  }
+  CHECK(warned == std::set<std::string>{"a", "d"});
 }

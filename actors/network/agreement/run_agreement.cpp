@@ -32,6 +32,16 @@ bool stopped_early(const agreed_record& record) {
   return static_cast<stop_reason>(record.stopped_by) != stop_reason::rounds_done;
 }
 
+/// Whether Byzantine nodes alone may have made this model, because so few hosts have reported one.
+bool lacks_honest_witness(const plan& run, std::vector<host_statement> reports,
+                          const std::string& model_hash) {
+  reports = weighted_for_model(run, std::move(reports));
+  const auto liars = run.liars_tolerated({run.options.rounds.max});
+  if (liars_among(run, reports) == liars) return false;
+  std::erase_if(reports, [&](const auto& one) { return one.record->model_hash != model_hash; });
+  return total_weight(reports) <= liars;
+}
+
 /// Whether a host that is still to sign reaches one whose report has not come here. It may wait for
 /// that report for as long as this host would wait for its signature.
 bool may_others_await_reports(const host_table& hosts) {
@@ -433,6 +443,13 @@ void run_agreement::complete(run_result& result) const {
     std::erase_if(result.per_round, [&](const auto& one) { return one.round > result.rounds; });
   }
   add_record(*plan_, hosts_, record_, result);
+  if (agreed && one_model_ && !root_ && record_.model_hash != own_.model_hash &&
+      lacks_honest_witness(*plan_, candidates(), record_.model_hash)) {
+    result.warn(run_cause::weak_defence,
+                "this host has taken the final model from hosts with too few nodes to withstand "
+                "aggregation.byzantine, so a Byzantine node may have made it; evaluate it before "
+                "you use it");
+  }
   if (hosts_.has_other_data()) {
     result.warn(run_cause::data_changed, "this host has joined run " + record_.run_id +
                                              ", which began with other training data here; "
