@@ -311,6 +311,41 @@ TEST_CASE("healing: one lying node of a host's two does not choose a mesh's agre
   }
 }
 
+TEST_CASE("healing: a host without a model takes another's only as far as nodes vouch for it") {
+  // Node 0 is absent at the end, so its host has no model. Guests do not vouch.
+  const auto result_of_a = [](std::size_t nodes_of_b) {
+    auto drawn =
+        written_scenario("topology.kind=mesh; aggregation.byzantine=1; rounds.max=4; swarm.nodes=" +
+                             std::to_string(nodes_of_b + 3) +
+                             "; faults.absences=[{node: 0, from: 2, until: 5}]; rounds.quorum=0.7",
+                         {1, nodes_of_b, 2});
+    drawn.options.hosts.list[2] = {"c", "", 2, "invited by a"};
+    const auto results = actors::run_scenario(drawn).results;
+    const auto found = std::ranges::find(results, "a", &run_result::host);
+    REQUIRE(found != results.end());
+    return *found;
+  };
+  const auto rejected = result_of_a(2);
+  CHECK(rejected.stopped_by == stop_reason::no_agreement);
+  CHECK(rejected.detail.ends_with("hosts with 3 nodes, and has them from 2"));
+  for (const std::size_t nodes : {3U, 5U}) {
+    const auto taken = result_of_a(nodes);
+    CHECK(taken.succeeded());
+    CHECK_FALSE(has_warning_about(taken, "has taken the final model"));
+  }
+}
+
+TEST_CASE("healing: a host warns if it takes the model of a host that one node may corrupt") {
+  auto drawn = written_scenario(
+      "topology.kind=mesh; aggregation.byzantine=1; rounds.max=4; swarm.nodes=4; "
+      "adversaries.nodes=[0]; adversaries.claims=[model]",
+      {2, 2});
+  const auto results = actors::run_scenario(drawn).results;
+  CHECK(std::ranges::count_if(results, [](const auto& one) {
+          return one.succeeded() && has_warning_about(one, "has taken the final model");
+        }) == 1);
+}
+
 TEST_CASE("healing: up to f hosts cannot prevent the agreed model by omitting its key") {
   auto drawn = healing_swarm("gossip", "aggregation.byzantine=1", 5, 4);
   drawn.tamper = [](actors::plan& run) {

@@ -383,6 +383,17 @@ void run_agreement::sign(time_point now) {
     failure_ = "this host could not get the agreed model " + record_.model_hash;
     return withdraw();
   }
+  if (one_model_ && !root_ && record_.model_hash != own_.model_hash) {
+    const auto all = candidates();
+    const auto needed = 2 * plan_->liars_tolerated({plan_->options.rounds.max}) + 1;
+    if (total_weight(all) < needed && lacks_honest_witness(*plan_, all, record_.model_hash)) {
+      failure_ =
+          "to take another's model despite aggregation.byzantine, this host needs reports "
+          "from hosts with " +
+          std::to_string(needed) + " nodes, and has them from " + std::to_string(total_weight(all));
+      return withdraw();
+    }
+  }
   // Leaves sign after their root, so these have ended with an earlier process of it.
   std::size_t ended_otherwise = 0;
   for (const auto& one : hosts_.statements(&host_table::entry::signature)) {
