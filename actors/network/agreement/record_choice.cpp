@@ -11,12 +11,6 @@ namespace starling::actors {
 
 namespace {
 
-std::size_t total_weight(std::span<const host_statement> all) {
-  std::size_t total = 0;
-  for (const auto& one : all) total += one.weight;
-  return total;
-}
-
 /// The largest value that hosts of more than `liars` weight have reached.
 std::uint64_t backed_value(std::vector<std::pair<std::uint64_t, std::size_t>> claims,
                            std::size_t liars) {
@@ -29,6 +23,12 @@ std::uint64_t backed_value(std::vector<std::pair<std::uint64_t, std::size_t>> cl
 }
 
 }  // namespace
+
+std::size_t total_weight(std::span<const host_statement> all) {
+  std::size_t total = 0;
+  for (const auto& one : all) total += one.weight;
+  return total;
+}
 
 std::size_t liars_among(const plan& run, std::span<const host_statement> all) {
   return std::min(run.liars_tolerated({run.options.rounds.max}),

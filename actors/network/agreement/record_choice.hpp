@@ -18,6 +18,8 @@ struct host_statement {
   const agreed_record* record = nullptr;
 };
 
+std::size_t total_weight(std::span<const host_statement> all);
+
 /// The f of the swarm, but less than half of the weight that is here.
 std::size_t liars_among(const plan& run, std::span<const host_statement> all);
 
