@@ -41,10 +41,12 @@ class round_checker {
 
   /// A step's reports are recorded before its letters, though a request may have come first.
   void note_requests(std::span<const run_history::event> rest_of_step) {
+    const auto member = std::get<member_report>(rest_of_step.front().what).member;
     for (const auto& event : rest_of_step) {
       if (std::holds_alternative<member_report>(event.what)) continue;
       const auto* out = std::get_if<run_history::sent>(&event.what);
-      if (out == nullptr || event.at != rest_of_step.front().at) return;
+      if (out == nullptr || out->message.from != member || event.at != rest_of_step.front().at)
+        return;
       if (const auto* request = std::get_if<messages::request_update>(&out->message.what))
         asked_.emplace(out->message.from, request->round, out->message.to);
     }
