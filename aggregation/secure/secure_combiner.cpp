@@ -71,6 +71,8 @@ std::vector<combiner_packet> secure_combiner::close_step() {
   while (step_ < secure_step::reveal) {
     auto answered = asked_;
     std::erase_if(answered, [this](member_index member) { return !has_answered(member); });
+    if (step_ == secure_step::shares && answered.size() < session_.terms.threshold)
+      answered = mutual_sharers();
     if (answered.size() < session_.terms.threshold) break;
     begin_next_step(std::move(answered));
     for (auto& request : requests_to(asked_)) requests.push_back(std::move(request));
@@ -168,6 +170,24 @@ bool secure_combiner::has_answered(member_index member) const {
     default:
       return reveals_.contains(member);
   }
+}
+
+/// Members that follow other leaders may have shared with fewer members than this one has asked.
+/// Returns members that all have shares for each other; every leader drops the same ones.
+std::vector<member_index> secure_combiner::mutual_sharers() const {
+  auto members = asked_;
+  std::erase_if(members, [this](member_index member) { return !uploads_.contains(member); });
+  const auto omitted_by = [&](member_index member) {
+    return std::ranges::count_if(members, [&](member_index other) {
+      return other != member && shares_to(uploads_.at(member), other) == nullptr;
+    });
+  };
+  while (members.size() >= session_.terms.threshold) {
+    const auto worst = std::ranges::max_element(members, {}, omitted_by);
+    if (omitted_by(*worst) == 0) break;
+    members.erase(worst);
+  }
+  return members;
 }
 
 bool secure_combiner::has_input(member_index member, const secure_digest& masked_against) const {

@@ -75,6 +75,7 @@ class secure_combiner {
   verdict on(member_index from, const confirmation& signed_list);
   verdict on(member_index from, const revealed_shares& revealed);
   [[nodiscard]] bool has_answered(member_index member) const;
+  [[nodiscard]] std::vector<member_index> mutual_sharers() const;
   [[nodiscard]] bool has_input(member_index member, const secure_digest& masked_against) const;
   [[nodiscard]] bool is_of_survivor_list(const confirmation& signed_list) const;
   [[nodiscard]] std::vector<signed_keys> asked_keys() const;

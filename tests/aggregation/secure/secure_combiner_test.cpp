@@ -151,6 +151,32 @@ TEST_CASE("a member that omits a share, masks against others or signs wrongly is
   CHECK(sum.leader.sum().value().sum == bucket.plain_sum(survivors));
 }
 
+TEST_CASE("a sum survives members whose own leaders have dropped another member") {
+  const test_bucket bucket;
+  test_sum sum(bucket);
+  sum.run_until(secure_step::shares);
+  const auto follow_leader_without = [&](member_index member, member_index dropped) {
+    auto list = body_of<key_list>(sum.pending.at(member).packet);
+    list.keys.erase(list.keys.begin() + dropped);
+    REQUIRE(sum.members[member].receive(bucket.packet(list)));
+  };
+  members survivors;
+  SUBCASE("two that cannot reach each other") {
+    follow_leader_without(0, 2);
+    follow_leader_without(2, 0);
+    survivors = {1, 2, 3};
+  }
+  SUBCASE("one that crashed while it sent its keys") {
+    follow_leader_without(0, 2);
+    sum.silent_from[2] = secure_step::shares;
+    survivors = {0, 1, 3};
+  }
+  sum.run_until(secure_step::finished);
+  REQUIRE(sum.leader.sum());
+  CHECK(sum.leader.sum()->survivors == survivors);
+  CHECK(sum.leader.sum()->sum == bucket.plain_sum(survivors));
+}
+
 TEST_CASE("a false share of a seed or of a key gives no sum instead of a wrong one") {
   const test_bucket bucket;
   for (const std::size_t owner : {1U, 3U}) {
