@@ -226,7 +226,7 @@ void courier::welcome(connection_id from, const messages::greeting& said,
   if (known && sent < latest &&
       sent > latest - std::chrono::ceil<std::chrono::microseconds>(retry_max))
     return close(from);
-  if (!known || !gate_.line().meet(said, own, now, &failure)) {
+  if (!known || !gate_.line().meet(said, own, now, &failure, remote_ != 0)) {
     dialer_.note_failure(failure);
     count(peer_.totals().strangers);
     if (!answer || remote_ != 0 || failure.why != connection_failure::clock) return close(from);

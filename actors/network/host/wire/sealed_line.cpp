@@ -21,6 +21,7 @@ namespace {
 
 constexpr std::string_view greeting_tag = "starling/greeting/1";
 constexpr std::chrono::microseconds fresh_for = std::chrono::seconds(60);
+constexpr std::size_t remembered_greetings_max = 64;
 /// What a connection may have under way takes half of it at 64 kbit/s.
 constexpr auto under_way_max = std::chrono::minutes(40);
 constexpr std::uint16_t status_kind = 1;
@@ -150,7 +151,7 @@ messages::greeting sealed_line::clock_notice(std::string host, const messages::a
 }
 
 bool sealed_line::meet(const messages::greeting& said, const messages::agreement_pair& own,
-                       messages::wall_time now, connection_failure* why) {
+                       messages::wall_time now, connection_failure* why, bool is_connected) {
   using failure = connection_failure;
   const auto fail = [why](failure::kind kind, const std::string& text) {
     if (why != nullptr) *why = {kind, "is rejected: " + text};
@@ -168,7 +169,8 @@ bool sealed_line::meet(const messages::greeting& said, const messages::agreement
                                     " this host's (accepted: 60 s)");
   }
   // Whoever has captured a greeting shall not end the connection that it began, nor another's.
-  if (said.time <= greeted_at_)
+  const auto oldest = is_connected ? *greeted_at_.rbegin() : *greeted_at_.begin();
+  if (said.time < oldest || greeted_at_.contains(said.time))
     return fail(failure::clock, "its clock has gone back, or its handshake is replayed");
   if (said.to.value != self_->registration.id.value)
     return fail(failure::key, "it expects this host to have another key");
@@ -178,7 +180,8 @@ bool sealed_line::meet(const messages::greeting& said, const messages::agreement
   if (!messages::usable(theirs) || !registry_.admit(*who) ||
       endpoint_.upgrade(other_, own, theirs, now))
     return fail(failure::key, "its registration or session key is invalid");
-  greeted_at_ = said.time;
+  greeted_at_.insert(said.time);
+  if (greeted_at_.size() > remembered_greetings_max) greeted_at_.erase(greeted_at_.begin());
   return true;
 }
 
@@ -200,7 +203,7 @@ bool sealed_line::other_has(std::string_view capability) const {
 }
 
 messages::wall_time sealed_line::greeted_at() const {
-  return messages::wall_time(std::chrono::microseconds(greeted_at_));
+  return messages::wall_time(std::chrono::microseconds(*greeted_at_.rbegin()));
 }
 
 messages::result<messages::shared_bytes, messages::envelope_refusal> sealed_line::seal(

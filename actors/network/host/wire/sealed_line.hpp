@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -46,9 +47,10 @@ class sealed_line {
   [[nodiscard]] messages::greeting greeting(std::string host, const messages::agreement_pair& own,
                                             messages::wall_time now) const;
   /// Takes the other host's greeting; false: it is not that host, or has said so before, and
-  /// nothing has changed.
+  /// nothing has changed. Only the latest greeting may end a connection; without one, an earlier
+  /// time is accepted too, since the other host's clock may have been set back.
   bool meet(const messages::greeting& said, const messages::agreement_pair& own,
-            messages::wall_time now, connection_failure* why = nullptr);
+            messages::wall_time now, connection_failure* why = nullptr, bool is_connected = true);
 
   /// A greeting to nobody. It opens no connection, but shows the other host this one's clock.
   [[nodiscard]] messages::greeting clock_notice(std::string host,
@@ -61,7 +63,7 @@ class sealed_line {
   [[nodiscard]] bool start_models_differ() const;
   /// Whether the other host, once met, has this capability in its registration.
   [[nodiscard]] bool other_has(std::string_view capability) const;
-  /// When the other host signed its last greeting, by its own clock.
+  /// The latest time in the other host's greetings, by its own clock.
   [[nodiscard]] messages::wall_time greeted_at() const;
   /// When the envelope that was opened last was sealed, by the other host's clock.
   [[nodiscard]] messages::wall_time heard_at() const { return heard_at_; }
@@ -83,7 +85,7 @@ class sealed_line {
   line_terms terms_;
   messages::peer_id other_;
   messages::wall_time heard_at_{};
-  std::int64_t greeted_at_ = 0;  // by the other host's clock
+  std::set<std::int64_t> greeted_at_{0};  // the latest greetings, by the other host's clock
   messages::peer_registry registry_;
   messages::envelope_endpoint endpoint_;
   std::vector<std::byte> payload_;

@@ -232,3 +232,18 @@ TEST_CASE("what is longer than a frame may be is not sealed") {
 }
 
 }  // namespace
+
+TEST_CASE("a host whose clock was set back is met again, but no greeting twice") {
+  pair_of_hosts p;
+  const auto meets = [&](std::chrono::seconds ahead, bool is_connected) {
+    const auto said = p.to_b.greeting("a", pair_of(6), noon + ahead);
+    return p.to_a.meet(said, pair_of(7), noon, nullptr, is_connected);
+  };
+  using std::chrono::seconds;
+  REQUIRE(meets(seconds(50), true));
+  CHECK_FALSE(meets(seconds(-20), true));
+  CHECK(meets(seconds(-20), false));
+  for (const int replayed : {-20, 0, 50}) CHECK_FALSE(meets(seconds(replayed), false));
+  for (int ahead = -19; ahead < 50; ++ahead) CHECK(meets(seconds(ahead), false) == (ahead != 0));
+  CHECK_FALSE(meets(seconds(-20), false));  // too early to be remembered
+}
