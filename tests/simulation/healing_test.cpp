@@ -346,6 +346,31 @@ TEST_CASE("healing: a host warns if it takes the model of a host that one node m
         }) == 1);
 }
 
+TEST_CASE("healing: without an honest witness, a host takes only a model near its own") {
+  std::size_t rejected = 0;
+  std::size_t warned = 0;
+  for (const std::string seed : {"1", "2", "3", "4", "5", "6"}) {
+    CAPTURE(seed);
+    const auto results_with = [&](const std::string& settings) {
+      const auto swarm = "topology.kind=mesh; aggregation.byzantine=1; rounds.max=4; swarm.nodes=4";
+      return actors::run_scenario(
+                 written_scenario(swarm + ("; swarm.seed=" + seed) + "; " + settings, {2, 2}))
+          .results;
+    };
+    for (const auto& one : results_with("adversaries.nodes=[0]; adversaries.claims=[model]")) {
+      if (one.host != "b") continue;
+      CHECK(std::ranges::max(one.model.values()) < 100);
+      if (one.detail.ends_with("it is too far from this host's own")) ++rejected;
+    }
+    for (const auto& one : results_with("rounds.quorum=0.75; faults.work=20ms; faults.slow=1")) {
+      CHECK_MESSAGE(one.succeeded(), one.detail);
+      if (has_warning_about(one, "has taken the final model")) ++warned;
+    }
+  }
+  CHECK(rejected > 0);
+  CHECK(warned > 0);
+}
+
 TEST_CASE("healing: up to f hosts cannot prevent the agreed model by omitting its key") {
   auto drawn = healing_swarm("gossip", "aggregation.byzantine=1", 5, 4);
   drawn.tamper = [](actors::plan& run) {

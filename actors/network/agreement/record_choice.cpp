@@ -1,11 +1,13 @@
 #include "actors/network/agreement/record_choice.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
 #include <map>
 
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
+#include "aggregation/kernels/squared_distances.hpp"
 
 namespace starling::actors {
 
@@ -60,6 +62,19 @@ std::optional<agreed_record> backed_record(std::span<const host_statement> all, 
 agreed_record middle_record(std::vector<host_statement> all) {
   std::ranges::stable_sort(all, {}, [](const host_statement& one) { return one.record->rounds; });
   return *all.at(all.size() / 2).record;
+}
+
+bool is_within_reach(const messages::tensor& other, const messages::tensor& own,
+                     const messages::tensor& start, double share_of_rounds) {
+  if (own.empty() || other.size() != own.size()) return false;
+  const auto distance_to = [&](std::span<const float> point) {
+    const aggregation::kernels::rows one{{own.values().data()}, own.size()};
+    const aggregation::kernels::in_order alone;
+    return std::sqrt(aggregation::kernels::squared_distances_to(one, point, alone).front());
+  };
+  const auto trained =
+      distance_to(start.size() == own.size() ? start.values() : std::span<const float>());
+  return distance_to(other.values()) * share_of_rounds <= 2 * trained;
 }
 
 std::vector<site_record> merged_sites(const plan& run, std::span<const host_statement> reports,

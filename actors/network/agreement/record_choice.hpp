@@ -31,6 +31,11 @@ std::optional<agreed_record> backed_record(std::span<const host_statement> all, 
 /// The record with the median number of rounds. `all` must not be empty.
 agreed_record middle_record(std::vector<host_statement> all);
 
+/// Whether honest training may have led from `start` to `other`, if it has led to `own` in this
+/// share of the rounds. An empty `start` is the origin, and without `own` nothing is within reach.
+bool is_within_reach(const messages::tensor& other, const messages::tensor& own,
+                     const messages::tensor& start, double share_of_rounds);
+
 /// Each host's part in a run of `rounds`, from the reports of all.
 std::vector<site_record> merged_sites(const plan& run, std::span<const host_statement> reports,
                                       std::uint64_t rounds);

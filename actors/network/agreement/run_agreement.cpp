@@ -363,6 +363,34 @@ void run_agreement::fetch(const std::string& hash, time_point now) {
   if (!one_model_) models_.await_relays(now);
 }
 
+bool run_agreement::takes_unvouched_model() const {
+  return one_model_ && !root_ && record_.model_hash != own_.model_hash &&
+         lacks_honest_witness(*plan_, candidates(), record_.model_hash);
+}
+
+/// Why this host rejects a model that Byzantine nodes may have made; empty if it does not.
+std::string run_agreement::objection_to(const messages::tensor& model) const {
+  const auto reported = total_weight(candidates());
+  const auto needed = 2 * plan_->liars_tolerated({plan_->options.rounds.max}) + 1;
+  if (reported < needed) {
+    return "to take another's model despite aggregation.byzantine, this host needs reports from "
+           "hosts with " +
+           std::to_string(needed) + " nodes, and has them from " + std::to_string(reported);
+  }
+  const auto rounds =
+      std::max<std::uint64_t>(std::min(record_.rounds, plan_->options.rounds.max), 1);
+  const auto share =
+      static_cast<double>(std::clamp<std::uint64_t>(hosts_[here_].rounds, 1, rounds)) /
+      static_cast<double>(rounds);
+  if (plan_->search || is_within_reach(model, own_.model, plan_->model_in(plan_->initial), share))
+    return {};
+  return std::string(
+             "too few hosts have reported the final model to withstand "
+             "aggregation.byzantine, and ") +
+         (own_.model.empty() ? "this host has none of its own to compare it with"
+                             : "it is too far from this host's own");
+}
+
 void run_agreement::sign(time_point now) {
   if (combines_nodes_ && attempt_ == 0 && !combine_bundles()) return withdraw();
   if (one_model_ && record_.model_hash.empty()) {
@@ -383,17 +411,8 @@ void run_agreement::sign(time_point now) {
     failure_ = "this host could not get the agreed model " + record_.model_hash;
     return withdraw();
   }
-  if (one_model_ && !root_ && record_.model_hash != own_.model_hash) {
-    const auto all = candidates();
-    const auto needed = 2 * plan_->liars_tolerated({plan_->options.rounds.max}) + 1;
-    if (total_weight(all) < needed && lacks_honest_witness(*plan_, all, record_.model_hash)) {
-      failure_ =
-          "to take another's model despite aggregation.byzantine, this host needs reports "
-          "from hosts with " +
-          std::to_string(needed) + " nodes, and has them from " + std::to_string(total_weight(all));
-      return withdraw();
-    }
-  }
+  if (takes_unvouched_model()) failure_ = objection_to(model);
+  if (!failure_.empty()) return withdraw();
   // Leaves sign after their root, so these have ended with an earlier process of it.
   std::size_t ended_otherwise = 0;
   for (const auto& one : hosts_.statements(&host_table::entry::signature)) {
@@ -454,8 +473,7 @@ void run_agreement::complete(run_result& result) const {
     std::erase_if(result.per_round, [&](const auto& one) { return one.round > result.rounds; });
   }
   add_record(*plan_, hosts_, record_, result);
-  if (agreed && one_model_ && !root_ && record_.model_hash != own_.model_hash &&
-      lacks_honest_witness(*plan_, candidates(), record_.model_hash)) {
+  if (agreed && takes_unvouched_model()) {
     result.warn(run_cause::weak_defence,
                 "this host has taken the final model from hosts with too few nodes to withstand "
                 "aggregation.byzantine, so a Byzantine node may have made it; evaluate it before "

@@ -84,6 +84,8 @@ class run_agreement final : public result_agreement {
                    messages::time_point now);
   void choose(messages::time_point now);
   void fetch(const std::string& hash, messages::time_point now);
+  [[nodiscard]] bool takes_unvouched_model() const;
+  [[nodiscard]] std::string objection_to(const messages::tensor& model) const;
   void sign(messages::time_point now);
   void review_signatures(messages::time_point now);
   void withdraw();

@@ -18,6 +18,16 @@ TEST_CASE("record choice: a record needs more weight than may lie") {
   CHECK(actors::backed_record(all, 1, false).value().model_hash == "bb");
 }
 
+TEST_CASE("record choice: another model may be twice as far as own training has led") {
+  const auto point = [](float x) { return messages::tensor(std::span<const float>(&x, 1)); };
+  CHECK(actors::is_within_reach(point(13), point(11), point(10), 1));
+  CHECK_FALSE(actors::is_within_reach(point(13.5F), point(11), point(10), 1));
+  CHECK(actors::is_within_reach(point(19), point(11), point(10), 0.25));
+  CHECK_FALSE(actors::is_within_reach(point(19.5F), point(11), point(10), 0.25));
+  CHECK(actors::is_within_reach(point(33), point(11), {}, 1));
+  CHECK_FALSE(actors::is_within_reach(point(10), {}, point(10), 1));
+}
+
 TEST_CASE("record choice: the sites below an aggregator of an older release are uncounted") {
   const auto run = small_swarm::plan_of(topology::hierarchical{2, 2}, 4, 1);
   std::vector<host_options> hosts{{"a", "", 2}, {"b", "", 1}, {"c", "", 1}};
