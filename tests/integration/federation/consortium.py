@@ -43,7 +43,9 @@ class Consortium(unittest.TestCase):
     starling = None
 
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        folder = tempfile.TemporaryDirectory()  # enterContext needs Python 3.11
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
         self.processes, self.prefixes, self.programs = {}, {}, {}
         self.environment = {key: value for key, value in os.environ.items()
                             if not key.lower().endswith("_proxy")}

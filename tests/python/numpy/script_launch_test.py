@@ -57,7 +57,8 @@ def test_a_module_runs_from_a_flag_a_swarm_file_python_and_an_installation(folde
     assert (folder.path / "elsewhere/node-1/notes.json").exists()
     (folder.path / "installed").mkdir()
     shutil.move(folder.path / "tool", folder.path / "installed")
-    folder.environment["PYTHONPATH"] += f"{os.pathsep}{folder.path}/installed"
+    paths = [folder.environment.get("PYTHONPATH"), f"{folder.path}/installed"]
+    folder.environment["PYTHONPATH"] = os.pathsep.join(filter(None, paths))
     assert folder.run("--", NOTES)["model_hash"] == wanted
 
 
