@@ -177,14 +177,16 @@ bool secure_combiner::has_answered(member_index member) const {
 std::vector<member_index> secure_combiner::mutual_sharers() const {
   auto members = asked_;
   std::erase_if(members, [this](member_index member) { return !uploads_.contains(member); });
-  const auto omitted_by = [&](member_index member) {
-    return std::ranges::count_if(members, [&](member_index other) {
-      return other != member && shares_to(uploads_.at(member), other) == nullptr;
-    });
+  const auto omits = [this](member_index from, member_index to) {
+    return from != to && shares_to(uploads_.at(from), to) == nullptr;
+  };
+  const auto conflicts_of = [&](member_index member) {
+    return std::ranges::count_if(
+        members, [&](member_index other) { return omits(member, other) || omits(other, member); });
   };
   while (members.size() >= session_.terms.threshold) {
-    const auto worst = std::ranges::max_element(members, {}, omitted_by);
-    if (omitted_by(*worst) == 0) break;
+    const auto worst = std::ranges::max_element(members, {}, conflicts_of);
+    if (conflicts_of(*worst) == 0) break;
     members.erase(worst);
   }
   return members;

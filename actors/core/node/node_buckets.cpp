@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/core/external/work_tracker.hpp"
 #include "actors/core/node/node.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
 #include "actors/core/plan/registry.hpp"
@@ -13,6 +14,21 @@ namespace starling::actors {
 
 using messages::node_id;
 using messages::time_point;
+
+namespace {
+
+/// Whether so many mates have announced a mean that the rest cannot make another.
+bool is_summed_by_mates(const bucket_layout& layout, node_id self, const round& open) {
+  const auto bucket = layout.bucket_of(self);
+  const auto terms = layout.terms(bucket);
+  const auto finished = std::ranges::count_if(open.contributions(), [&](const auto& one) {
+    return layout.contains(one.sender) && layout.bucket_of(one.sender) == bucket &&
+           one.samples.value >= terms.threshold;
+  });
+  return static_cast<std::size_t>(finished) + terms.threshold > terms.size;
+}
+
+}  // namespace
 
 /// Masks are bound to the model, so all nodes must start from the same one.
 void node::join_bucket() {
@@ -36,12 +52,22 @@ void node::hear_bucket(node_id from, const messages::bucket_packet& packet, time
   if (summing()) progress(now, out);
 }
 
+/// Mates may have finished the sum before this node restarted, and need it for their vote.
 void node::continue_bucket(time_point now, effects& out) {
   std::vector<bucket_request> requests;
   bucket_->wake(now, requests);
-  for (auto& request : requests) send(request.to, std::move(request.packet), out);
-  if (!bucket_->finished()) return;
-  if (auto row = bucket_->take()) {
+  const auto deadline = plan_->options.rounds.deadline;
+  const bool is_late = summing() && deadline.count() > 0 && now >= round_.opened() + 2 * deadline;
+  for (auto& request : requests) {
+    if (is_late && request.packet.control.empty() && !is_working(*plan_, request.to) &&
+        std::ranges::binary_search(round_.missing(), request.to))
+      request_update(request.to, out);
+    send(request.to, std::move(request.packet), out);
+  }
+  if (!bucket_->finished()) {
+    if (!is_late || !is_summed_by_mates(*plan_->buckets, id_, round_)) return;
+    bucket_->enter(number_);
+  } else if (auto row = bucket_->take()) {
     mine_.samples = row->samples;
     mine_.parameters = std::move(row->parameters);
   }

@@ -166,6 +166,11 @@ TEST_CASE("a sum survives members whose own leaders have dropped another member"
     follow_leader_without(2, 0);
     survivors = {1, 2, 3};
   }
+  SUBCASE("one that came too late for two") {
+    follow_leader_without(1, 3);
+    follow_leader_without(2, 3);
+    survivors = {0, 1, 2};
+  }
   SUBCASE("one that crashed while it sent its keys") {
     follow_leader_without(0, 2);
     sum.silent_from[2] = secure_step::shares;
