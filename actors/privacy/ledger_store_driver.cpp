@@ -1,5 +1,7 @@
 #include "actors/privacy/ledger_store_driver.hpp"
 
+#include <fstream>
+#include <system_error>
 #include <variant>
 
 #include "actors/privacy/ledger/ledger_file_driver.hpp"
@@ -16,8 +18,24 @@ class file_ledger_store final : public ledger_store {
   [[nodiscard]] outcome read() const override { return file_.read(); }
   outcome charge(const optimizers::ledger_charge& charge) override { return file_.charge(charge); }
   [[nodiscard]] std::string location() const override { return file_.path().string(); }
+  [[nodiscard]] bool is_unfinished(const std::string& run) const override {
+    std::error_code unknown;
+    return std::filesystem::exists(mark_of(run), unknown);
+  }
+  void set_unfinished(const std::string& run, bool unfinished) override {
+    std::error_code ignored;
+    if (unfinished) {
+      std::ofstream(mark_of(run), std::ios::app).close();
+    } else {
+      std::filesystem::remove(mark_of(run), ignored);
+    }
+  }
 
  private:
+  [[nodiscard]] std::string mark_of(const std::string& run) const {
+    return location() + ".unfinished-" + run;
+  }
+
   ledger_file file_;
 };
 
@@ -37,6 +55,14 @@ ledger_store::outcome memory_ledger::charge(const optimizers::ledger_charge& cha
   auto charged = guard_.charge(ledger_, charge);
   if (charged) ledger_ = *charged;
   return charged;
+}
+
+void memory_ledger::set_unfinished(const std::string& run, bool unfinished) {
+  if (unfinished) {
+    unfinished_.insert(run);
+  } else {
+    unfinished_.erase(run);
+  }
 }
 
 std::shared_ptr<ledger_store> open_ledger_store(const std::filesystem::path& path) {

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -22,6 +23,9 @@ class ledger_store {
   virtual outcome charge(const optimizers::ledger_charge& charge) = 0;
   /// The file, for messages; empty: there is none.
   [[nodiscard]] virtual std::string location() const = 0;
+  /// Whether the run with this label has charged the ledger and not ended. A store may forget that.
+  [[nodiscard]] virtual bool is_unfinished(const std::string& /*run*/) const { return false; }
+  virtual void set_unfinished(const std::string& /*run*/, bool /*unfinished*/) {}
 };
 
 /// A ledger that lasts as long as the object. Runs that share it share one budget.
@@ -32,8 +36,13 @@ class memory_ledger final : public ledger_store {
   [[nodiscard]] outcome read() const override { return ledger_; }
   outcome charge(const optimizers::ledger_charge& charge) override;
   [[nodiscard]] std::string location() const override { return {}; }
+  [[nodiscard]] bool is_unfinished(const std::string& run) const override {
+    return unfinished_.contains(run);
+  }
+  void set_unfinished(const std::string& run, bool unfinished) override;
 
  private:
+  std::set<std::string> unfinished_;
   optimizers::privacy_ledger ledger_;
   optimizers::ledger_guard guard_;
 };

@@ -35,7 +35,9 @@ void register_privacy(registry& into) {
     if (run.options.privacy.protects_members()) add_member_privacy(run);
   });
   into.before_run.add([](plan& run, const run_settings&) {
-    if (run.privacy) run.options.rounds.max = run.privacy->last_round();
+    if (!run.privacy) return;
+    run.privacy->require_room();
+    run.options.rounds.max = run.privacy->last_round();
   });
   into.round_closed.add(report_privacy);
   into.checkpoint_notes.add([](const plan& run, std::map<std::string, std::string>& notes) {

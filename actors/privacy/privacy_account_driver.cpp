@@ -6,8 +6,8 @@
 #include <span>
 #include <utility>
 
-#include "actors/core/plan/plug_ins.hpp"
 #include "messages/security/stream/fresh_key_driver.hpp"
+#include "messages/text/hexadecimal.hpp"
 #include "messages/types/blake3.hpp"
 #include "optimizers/core/data/typed_number.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
@@ -28,25 +28,32 @@ optimizers::ledger_unit ledger_unit_of(const privacy_options& options) {
                                     : optimizers::ledger_unit::example;
 }
 
-[[noreturn]] void throw_no_room(const optimizers::privacy_ledger& ledger,
-                                const optimizers::privacy_budget& budget,
-                                const std::string& location) {
+invalid_swarm no_room_in(const optimizers::privacy_ledger& ledger,
+                         const optimizers::privacy_budget& budget, const std::string& location) {
   const auto limit = optimizers::rounded_text(budget.epsilon, 4) +
                      (ledger.limit ? ", the ledger's own limit" : "");
   if (ledger.entries.empty()) {
-    throw invalid_swarm("privacy.epsilon",
-                        "the next round would spend more than epsilon " + limit +
-                            ": raise the budget or privacy.noise_multiplier",
-                        {run_cause::budget_spent});
+    return invalid_swarm("privacy.epsilon",
+                         "the next round would spend more than epsilon " + limit +
+                             ": raise the budget or privacy.noise_multiplier",
+                         {run_cause::budget_spent});
   }
   const double spent = optimizers::epsilon_spent(ledger.entries, budget.delta);
-  throw invalid_swarm("privacy.epsilon",
-                      "earlier runs on these data have spent epsilon " +
-                          optimizers::rounded_text(spent, 4) + " of " + limit +
-                          ", which leaves no room for a round" +
-                          (location.empty() ? "" : " (ledger: " + location + ")") +
-                          "; the budget covers all runs together",
-                      {run_cause::budget_spent});
+  return invalid_swarm("privacy.epsilon",
+                       "earlier runs on these data have spent epsilon " +
+                           optimizers::rounded_text(spent, 4) + " of " + limit +
+                           ", which leaves no room for a round" +
+                           (location.empty() ? "" : " (ledger: " + location + ")") +
+                           "; the budget covers all runs together",
+                       {run_cause::budget_spent});
+}
+
+std::string returning_run_label(const swarm_options& options) {
+  if (!options.hosts.needs_majority()) return {};
+  const auto text = options.name + '\n' + std::to_string(options.seed) + ' ' +
+                    std::to_string(options.rounds.max) + ' ' +
+                    optimizers::exact_text(options.privacy.epsilon);
+  return messages::to_hex(messages::blake3(std::as_bytes(std::span(text)))).substr(0, 16);
 }
 
 using step_list = std::vector<gaussian_steps>;
@@ -76,6 +83,7 @@ privacy_account::privacy_account(const swarm_options& options, std::shared_ptr<l
       rounds_max_(options.rounds.max),
       planned_(plan_noise(options, earlier.rounds_per_node)),
       ledger_(std::move(ledger)),
+      run_label_(returning_run_label(options)),
       omits_start_(earlier.omits_start) {
   const auto before = ledger_->read();
   if (!before) throw invalid_swarm("privacy.ledger", before.error().message);
@@ -96,12 +104,16 @@ privacy_account::privacy_account(const swarm_options& options, std::shared_ptr<l
 
   const auto wanted = planned_.rounds - std::min(planned_.rounds, worked);
   auto rounds = rounds_within(budget_, wanted, spent_before_);
-  if (rounds == 0 && wanted > 0) throw_no_room(*before, budget_, ledger_->location());
-  if (before->limit) {
+  if (rounds == 0 && wanted > 0) {
+    no_room_ = no_room_in(*before, budget_, ledger_->location());
+    if (run_label_.empty() || !ledger_->is_unfinished(run_label_)) require_room();
+    refusal_ = {optimizers::ledger_error::kind::over_budget, no_room_->what()};
+    spent_before_ = composed_steps(before->entries, steps_beyond(resumed, before->entries));
+  } else if (before->limit) {
     const auto of_run = composed_steps({planned_.row_count}, {steps_of_rounds(worked)});
     run_ledger_.emplace(optimizers::privacy_ledger{ledger_unit_of(options_), {}, of_run});
     rounds = rounds_within(asked, rounds, of_run);
-    if (rounds == 0 && wanted > 0) throw_no_room({}, asked, {});
+    if (rounds == 0 && wanted > 0) throw no_room_in({}, asked, {});
     if (before->entries.empty() && asked.delta == budget_.delta)
       budget_.epsilon = std::min(budget_.epsilon, asked.epsilon);
   }
@@ -134,6 +146,15 @@ std::uint64_t privacy_account::common_last_round() const {
 void privacy_account::follow_swarm() {
   follows_swarm_ = true;
   last_round_ = std::max(common_last_round(), own_last_round_);
+}
+
+void privacy_account::require_room() const {
+  if (no_room_ && !follows_swarm_) throw invalid_swarm(*no_room_);
+}
+
+void privacy_account::end_run() {
+  const std::scoped_lock lock(mutex_);
+  if (follows_swarm_ && !run_label_.empty()) ledger_->set_unfinished(run_label_, false);
 }
 
 optimizers::privacy_ledger privacy_account::planned_history(std::uint64_t rounds) const {
@@ -177,6 +198,8 @@ bool privacy_account::charge(messages::node_id member, std::uint64_t steps) {
         return false;
       }
     }
+    if (charged_ == 0 && follows_swarm_ && !run_label_.empty())
+      ledger_->set_unfinished(run_label_, true);
     for (; !due_.empty(); due_.pop_back()) {
       if (!record(due_.back())) return false;
     }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/plan/plug_ins.hpp"
 #include "actors/core/plan/swarm_options.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
@@ -36,13 +37,18 @@ class privacy_account {
   /// `rounds_before`: of the checkpoint that the run resumes from. A ledger that lacks them is
   /// charged for those too.
   ///
-  /// Throws: invalid_swarm, where the ledger cannot be read or has no room for one round.
+  /// Throws: invalid_swarm, where the ledger cannot be read or has no room for one round. A host
+  /// that continues with a majority needs no room to return to a run that it has not finished.
   privacy_account(const swarm_options& options, std::shared_ptr<ledger_store> ledger,
                   std::uint64_t rounds_before, const earlier_privacy& earlier = {});
 
   /// On a host, before the run: it lasts as long as the swarm's settings allow, whatever this
   /// ledger holds. Nodes whose budget is spent rest, and still get the final model.
   void follow_swarm();
+  /// Throws: invalid_swarm, if the ledger has no room for a round and this process is no host.
+  void require_room() const;
+  /// The run has ended for good on this host.
+  void end_run();
   /// Whether the run goes on when a node's budget is spent.
   [[nodiscard]] bool outlasts_budget() const {
     return follows_swarm_ || planned_.rounds < rounds_max_;
@@ -103,6 +109,8 @@ class privacy_account {
 
   std::uint64_t own_last_round_ = 0;
   bool follows_swarm_ = false;
+  std::string run_label_;  ///< For `ledger_store::is_unfinished`; empty: hosts do not return.
+  std::optional<invalid_swarm> no_room_;
   bool omits_start_;
   std::vector<optimizers::gaussian_steps> spent_before_;  ///< The ledger's entries, and `due_`.
   std::vector<optimizers::gaussian_steps> inherited_;     ///< Of the starting model, beyond those.

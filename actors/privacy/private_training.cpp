@@ -197,6 +197,8 @@ void add_member_privacy(plan& run) {
 
 void complete_private_result(privacy_account& account, run_result& result) {
   if (!result.privacy) result.privacy = account.summary();  // hosts have agreed on theirs
+  if (result.stopped_by != stop_reason::interrupted && result.stopped_by != stop_reason::hosts_gone)
+    account.end_run();
   const auto refusal = account.refusal();
   if (refusal && refusal->cause != optimizers::ledger_error::kind::over_budget) {
     result.stopped_by = stop_reason::node_failed;

@@ -169,6 +169,36 @@ TEST_CASE("a resumed host that has saved steps ends in the same round as the oth
   CHECK(resumed.last_round() == other.last_round());
 }
 
+TEST_CASE("a host whose budget is spent returns to its unfinished run, and to no other") {
+  auto options = private_star();
+  options.hosts.continue_with = host_rule::majority;
+  const auto own = with_ledger();
+  actors::privacy_account crashed(options, own.ledger, 0);
+  crashed.follow_swarm();
+  REQUIRE(crashed.charge({0}, 16));
+  const auto spent = recorded(own);
+
+  auto other = options;
+  ++other.seed;
+  CHECK_THROWS_AS(actors::privacy_account(other, own.ledger, 0), invalid_swarm);
+  CHECK_THROWS_AS(run_privately(options, own), invalid_swarm);  // in one process
+
+  actors::privacy_account returned(options, own.ledger, 0);
+  returned.follow_swarm();
+  CHECK(returned.last_round() == 8);
+  CHECK_FALSE(returned.charge({0}, 1));
+  CHECK(recorded(own) == spent);
+  CHECK(returned.epsilon() == doctest::Approx(spent).epsilon(0.01));
+
+  run_result result;
+  result.stopped_by = stop_reason::hosts_gone;
+  actors::complete_private_result(returned, result);
+  CHECK(rejection_of(options, own) == "accepted");
+  result.stopped_by = stop_reason::rounds_done;
+  actors::complete_private_result(returned, result);
+  CHECK(rejection_of(options, own).find("no room for a round") != std::string::npos);
+}
+
 TEST_CASE("a noisy row count has the accounted deviation, and is drawn once for a node") {
   auto options = private_star();
   options.privacy.danger_seeded_noise = true;
