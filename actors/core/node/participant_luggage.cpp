@@ -107,7 +107,8 @@ void participant::pack(round_number r) {
 bool participant::hand_over_again(node_id to, round_number r, effects& out) {
   if (plan_->roster().moves_to(id_, r) != to) return false;
   const bool called = plan_->graph->parent(id_).has_value();  // to work; that may have been lost
-  if (called && (!luggage_ || luggage_->round != r)) pack(r);
+  const bool is_due = called || number_ >= r;  // a peer may have skipped the round, or restarted
+  if (is_due && (!luggage_ || luggage_->round != r)) pack(r);
   if (!luggage_ || luggage_->round != r) return false;
   send(to, *luggage_, out);
   return true;
