@@ -125,9 +125,11 @@ state_fetch::surroundings surroundings_of(const plan& run, node_id self) {
 }
 
 /// The ledger of member-level privacy is the root's, and a model must not outlive its charges.
+/// Backup roots lose their state with a new list of hosts, and then only the nodes have it.
 bool root_fetches_model(const plan& run) {
   return run.heals() && run.options.hosts.needs_majority() &&
-         !run.options.privacy.protects_members() && !run.best_wins() && !run.has_variate;
+         !run.options.privacy.protects_members() && !run.best_wins() &&
+         (!run.has_variate || run.has_backup_roots());
 }
 
 }  // namespace starling::actors

@@ -92,6 +92,9 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
     if (report.replica) agreement_->replicate(number, best_, in_vain_);
     return {};
   }
+  // The root may repeat rounds that this host's checkpoint has passed; they too must be agreed.
+  if (root && report.replica && number < first_open_)
+    agreement_->replicate(number, best_, in_vain_);
   note_silent(report, r);
   if (r != nullptr) {
     r->worked += report.worked;
