@@ -348,6 +348,7 @@ TEST_CASE("healing: a host warns if it takes the model of a host that one node m
 
 TEST_CASE("healing: without an honest witness, a host takes only a model near its own") {
   std::size_t rejected = 0;
+  std::size_t told = 0;
   std::size_t warned = 0;
   for (const std::string seed : {"1", "2", "3", "4", "5", "6"}) {
     CAPTURE(seed);
@@ -358,9 +359,10 @@ TEST_CASE("healing: without an honest witness, a host takes only a model near it
           .results;
     };
     for (const auto& one : results_with("adversaries.nodes=[0]; adversaries.claims=[model]")) {
+      if (has_warning_about(one, "not signed this result, and their logs say why: b")) ++told;
       if (one.host != "b") continue;
       CHECK(std::ranges::max(one.model.values()) < 100);
-      if (one.detail.ends_with("it is too far from this host's own")) ++rejected;
+      if (one.detail.find("it is too far from this host's own") != std::string::npos) ++rejected;
     }
     for (const auto& one : results_with("rounds.quorum=0.75; faults.work=20ms; faults.slow=1")) {
       CHECK_MESSAGE(one.succeeded(), one.detail);
@@ -368,6 +370,7 @@ TEST_CASE("healing: without an honest witness, a host takes only a model near it
     }
   }
   CHECK(rejected > 0);
+  CHECK(told == rejected);
   CHECK(warned > 0);
 }
 

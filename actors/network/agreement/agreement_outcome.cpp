@@ -71,6 +71,18 @@ void warn_of_isolation(const plan& run, const host_table& hosts, run_result& res
                   "\nhint: use synchronous rounds with a higher rounds.quorum");
 }
 
+void warn_of_withdrawals(const plan& run, const host_table& hosts, run_result& result) {
+  std::string names;
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    if (hosts.weight(i) > 0 && hosts[i].report && hosts[i].withdrawn)
+      append_listed(names, run.options.hosts.list[i].name);
+  }
+  if (names.empty()) return;
+  result.warn(
+      run_cause::no_agreement,
+      "hosts have finished training but not signed this result, and their logs say why: " + names);
+}
+
 }  // namespace
 
 std::string lack_of_support(const plan& run, const host_table& hosts, const agreed_record& record) {
@@ -136,6 +148,7 @@ void add_record(const plan& run, const host_table& hosts, const agreed_record& r
   if (result.succeeded()) {
     if (!run.search) warn_of_sites(run, agreed, result);  // no point is lost with a host
     warn_of_isolation(run, hosts, result);
+    warn_of_withdrawals(run, hosts, result);
     if (const auto removed = hosts.removed().text(); !removed.empty())
       result.warn(run_cause::sites_changed,
                   "the record omits removed sites that have also trained the model: " + removed);

@@ -216,6 +216,7 @@ void run_agreement::withdraw() {
   message.returns =
       (own_.stopped_by == stop_reason::interrupted || aborted_) && plan_->presence->will_return();
   record_ = message.record;
+  for (auto& site : record_.sites) site.rounds = std::min(site.rounds, record_.rounds);
   hosts_.send(std::move(message));
   phase_ = phase::done;
 }
@@ -384,11 +385,10 @@ std::string run_agreement::objection_to(const messages::tensor& model) const {
       static_cast<double>(rounds);
   if (plan_->search || is_within_reach(model, own_.model, plan_->model_in(plan_->initial), share))
     return {};
-  return std::string(
-             "too few hosts have reported the final model to withstand "
-             "aggregation.byzantine, and ") +
-         (own_.model.empty() ? "this host has none of its own to compare it with"
-                             : "it is too far from this host's own");
+  return "this host rejects the others' model, which a Byzantine node may have made: " +
+         std::string(own_.model.empty() ? "it has none to compare it with"
+                                        : "it is too far from this host's own") +
+         "; spread the nodes over more hosts, so that enough can vouch for one";
 }
 
 void run_agreement::sign(time_point now) {

@@ -336,7 +336,7 @@ void progress::describe_model(run_result& into) const {
   }
   if (has_one_model(*plan_) && (plan_->home || !models_differed_)) {
     into.model_scope =
-        plan_->home && !into.succeeded() ? "this host's last model" : "the swarm's one model";
+        plan_->home && !into.succeeded() ? "this host's own model" : "the swarm's one model";
   } else {
     into.model_scope = plan_->home                                 ? "this host's model"
                        : plan_->liars_tolerated({into.rounds}) > 0 ? "the nodes' trimmed mean"
