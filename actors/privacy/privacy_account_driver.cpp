@@ -198,12 +198,12 @@ bool privacy_account::charge(messages::node_id member, std::uint64_t steps) {
         return false;
       }
     }
-    if (charged_ == 0 && follows_swarm_ && !run_label_.empty())
-      ledger_->set_unfinished(run_label_, true);
     for (; !due_.empty(); due_.pop_back()) {
       if (!record(due_.back())) return false;
     }
     if (!record(more)) return false;
+    if (charged_ == 0 && follows_swarm_ && !run_label_.empty())
+      ledger_->set_unfinished(run_label_, true);
     charged_ = total;
   }
   steps_[member] = total;

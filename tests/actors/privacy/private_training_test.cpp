@@ -13,6 +13,7 @@
 #include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
+#include "tests/support/scratch_folder.hpp"
 
 using namespace starling;
 
@@ -172,7 +173,12 @@ TEST_CASE("a resumed host that has saved steps ends in the same round as the oth
 TEST_CASE("a host whose budget is spent returns to its unfinished run, and to no other") {
   auto options = private_star();
   options.hosts.continue_with = host_rule::majority;
-  const auto own = with_ledger();
+  const support::scratch_folder folder;
+  auto own = with_ledger();
+  SUBCASE("in memory") {}
+  SUBCASE("in a new folder") {
+    own.ledger = actors::open_ledger_store(folder.path() / "new" / "data.ledger");
+  }
   actors::privacy_account crashed(options, own.ledger, 0);
   crashed.follow_swarm();
   REQUIRE(crashed.charge({0}, 16));
