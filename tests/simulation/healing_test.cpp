@@ -353,10 +353,9 @@ TEST_CASE("healing: without an honest witness, a host takes only a model near it
   for (const std::string seed : {"1", "2", "3", "4", "5", "6"}) {
     CAPTURE(seed);
     const auto results_with = [&](const std::string& settings) {
-      const auto swarm = "topology.kind=mesh; aggregation.byzantine=1; rounds.max=4; swarm.nodes=4";
-      return actors::run_scenario(
-                 written_scenario(swarm + ("; swarm.seed=" + seed) + "; " + settings, {2, 2}))
-          .results;
+      std::string all = "topology.kind=mesh; aggregation.byzantine=1; rounds.max=4; swarm.nodes=4";
+      all.append("; swarm.seed=").append(seed).append("; ").append(settings);
+      return actors::run_scenario(written_scenario(all, {2, 2})).results;
     };
     for (const auto& one : results_with("adversaries.nodes=[0]; adversaries.claims=[model]")) {
       if (has_warning_about(one, "not signed this result, and their logs say why: b")) ++told;
