@@ -181,14 +181,12 @@ TEST_CASE("a vote outlasts an absent leader, however short the deadlines are") {
   CHECK(history.results.at(0).succeeded());
 }
 
-TEST_CASE("simulator: a host warns if it takes a model that too few nodes vouch for") {
+TEST_CASE("simulator: honest hosts reject a corrupted model that too few nodes vouch for") {
   const auto history =
       actors::run_scenario(actors::draw_scenario(270140387, deploy::small_swarm_reader()));
-  std::set<std::string> warned;
+  std::set<std::string> rejecting;
   for (const auto& result : history.results) {
-    for (const auto& text : result.warnings) {
-      if (text.starts_with("this host has taken the final model")) warned.insert(result.host);
-    }
+    if (result.stopped_by == stop_reason::no_agreement) rejecting.insert(result.host);
   }
-  CHECK(warned == std::set<std::string>{"a", "d"});
+  CHECK(rejecting == std::set<std::string>{"a", "d"});
 }
