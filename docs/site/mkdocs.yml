@@ -325,5 +325,6 @@ nav:
           - docs/decisions/0060-a-script-runs-as-its-author-runs-it.md
           - docs/decisions/0061-boards-share-a-channel.md
           - docs/decisions/0062-the-record-is-the-state.md
+          - docs/decisions/0063-a-model-without-a-witness.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -88,13 +88,10 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
   auto* r = find(number);
   saved_.add(report);
   if (r != nullptr) r->bytes += report.bytes;
-  if (report.what == member_report::kind::written) {
-    if (report.replica) agreement_->replicate(number, best_, in_vain_);
-    return {};
-  }
   // The root may repeat rounds that this host's checkpoint has passed; they too must be agreed.
-  if (root && report.replica && number < first_open_)
+  if (report.replica && (report.what == member_report::kind::written || (root && r == nullptr)))
     agreement_->replicate(number, best_, in_vain_);
+  if (report.what == member_report::kind::written) return {};
   note_silent(report, r);
   if (r != nullptr) {
     r->worked += report.worked;
