@@ -186,7 +186,8 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
   }
   suspicion::admitted in;
   if (suspicion_) {
-    in = suspicion_->admit(heard, byzantine, rule_->contributions_min(byzantine), out.refused);
+    in = suspicion_->admit(heard, byzantine, rule_->contributions_min(byzantine), out.refused,
+                           !plan_->options.aggregation.trusted && rule_->needs_trusted());
     context.byzantine = in.byzantine;
   }
   if (suspicion_) heard = in.heard;

@@ -106,7 +106,9 @@ tensor jury::adopt_shared_state(const tensor& state) {
     const auto at = next + numbers_per_reputation * peer.value;
     aggregation::reputation_book::record record{std::max(0.0, number_at(state, at)),
                                                 std::max(0.0, number_at(state, at + 1))};
-    if (peer == self_ || book->records().contains(peer) || record.good + record.bad == 0) continue;
+    if (!suspicion_->judges(peer) || book->records().contains(peer) ||
+        record.good + record.bad == 0)
+      continue;
     constexpr auto last = static_cast<std::uint64_t>(aggregation::standing::on_parole);
     record.is = static_cast<aggregation::standing>(std::min(count_at(state, at + 2), last));
     record.clean = count_at(state, at + 3);

@@ -34,6 +34,14 @@ std::size_t liars_max(std::size_t n, std::size_t byzantine) {
   return n > 0 ? (n - 1) / 2 : 0;
 }
 
+/// The honest nodes of a mesh compute one model only if each leaves out what the others leave out.
+/// With weights of their own, they differ anyway.
+bool must_judge_itself(node_id self, const plan& run) {
+  const auto& weights = run.options.aggregation.weights;
+  return run.graph->kind() == "mesh" && !run.best_wins() && !run.lies(self) &&
+         !weights.reputation && !weights.topology;
+}
+
 }  // namespace
 
 std::unique_ptr<suspicion> suspicion::make(node_id self, const plan& shared) {
@@ -45,6 +53,7 @@ std::unique_ptr<suspicion> suspicion::make(node_id self, const plan& shared) {
 
 suspicion::suspicion(node_id self, const plan& shared, aggregation::reputation_book& book)
     : self_(self),
+      judges_itself_(must_judge_itself(self, shared)),
       options_(shared.options.aggregation),
       detector_(aggregation::make_detector(options_.detect)),
       book_(&book),
@@ -56,7 +65,7 @@ void suspicion::note(std::span<const refused_proposal> refused, std::span<const 
   for (const auto& r : refused) {
     // What this member itself judged in an earlier round is in the book.
     const auto what = aggregation::conduct_of(r.why);
-    if (what == conduct::good || what == conduct::lying || r.peer == self_) continue;
+    if (what == conduct::good || what == conduct::lying || !judges(r.peer)) continue;
     book_->note(r.peer, what);
   }
   for (const node_id peer : missing) {
@@ -73,17 +82,17 @@ void suspicion::accuse(std::span<const refused_proposal> refused) {
 
 suspicion::admitted suspicion::admit(std::span<const messages::contribution> heard,
                                      std::size_t byzantine, std::size_t heard_min,
-                                     std::vector<refused_proposal>& refused) const {
+                                     std::vector<refused_proposal>& refused, bool needs_own) const {
   std::vector<node_id> senders;
   for (const auto& c : heard) {
-    if (c.sender != self_) senders.push_back(c.sender);
+    if (c.sender != self_ || (judges_itself_ && !needs_own)) senders.push_back(c.sender);
   }
   const auto spare = heard.size() - std::min(heard.size(), heard_min);
   const auto out = book_->quarantined(senders, std::min(spare, liars_max(heard.size(), byzantine)));
   admitted in{{}, byzantine};  // a suspect may be honest
   std::vector<double> shares;
   for (const auto& c : heard) {
-    const double reputation = c.sender == self_ ? 1 : book_->reputation(c.sender);
+    const double reputation = judges(c.sender) ? book_->reputation(c.sender) : 1;
     if (std::binary_search(out.begin(), out.end(), c.sender)) {
       refused.push_back(
           {c.sender, refusal::quarantined, reputation, options_.reputation.quarantine_below});
@@ -107,10 +116,10 @@ suspicion::admitted suspicion::admit(std::span<const messages::contribution> hea
 void suspicion::examine(std::span<const messages::contribution> heard, std::size_t byzantine,
                         std::vector<refused_proposal>& refused) {
   for (const auto& c : heard) {
-    if (c.sender != self_) book_->note(c.sender, conduct::good);
+    if (judges(c.sender)) book_->note(c.sender, conduct::good);
   }
   for (const auto& r : refused) {
-    if (r.peer != self_) book_->note(r.peer, aggregation::conduct_of(r.why));
+    if (judges(r.peer)) book_->note(r.peer, aggregation::conduct_of(r.why));
   }
   if (detector_) {
     aggregation::round_context context;
@@ -121,8 +130,9 @@ void suspicion::examine(std::span<const messages::contribution> heard, std::size
       const auto found = detector_->examine(all);
       for (std::size_t row = 0; row < found.size(); ++row) {
         const node_id peer = all.contribution(all.owners(row).front()).sender;
-        if (!found[row].flagged() || peer == self_) continue;
-        refused.push_back({peer, refusal::suspected, found[row].measured, found[row].limit});
+        if (!found[row].flagged() || !judges(peer)) continue;
+        if (peer != self_)
+          refused.push_back({peer, refusal::suspected, found[row].measured, found[row].limit});
         book_->note(peer, conduct::lying);
       }
     }
@@ -151,7 +161,8 @@ void suspicion::exchange(optimizers::state& s) {
 
 std::size_t suspicion::liars() const {
   return static_cast<std::size_t>(std::ranges::count_if(book_->records(), [&](const auto& entry) {
-    return book_->reputation(entry.first) < aggregation::reputation_book::liar_below;
+    return entry.first != self_ &&
+           book_->reputation(entry.first) < aggregation::reputation_book::liar_below;
   }));
 }
 
@@ -173,6 +184,7 @@ std::map<node_id, double> mean_reputations(const aggregation::reputation_books& 
   for (const auto& [member, book] : all) {
     if (std::find(adversaries.begin(), adversaries.end(), member) != adversaries.end()) continue;
     for (const auto& [peer, record] : book.records()) {
+      if (peer == member) continue;
       means[peer] += book.reputation(peer);
       ++counts[peer];
     }

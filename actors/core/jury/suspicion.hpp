@@ -15,7 +15,8 @@
 namespace starling::actors {
 
 /// What one member holds against its peers, before and after the rule: who is in quarantine, who is
-/// flagged, and what it all weighs. Nothing is held against oneself.
+/// flagged, and what it all weighs. Only where all must compute the same model is anything held
+/// against oneself.
 ///
 /// Its book is the plan's, so that it outlives a crash of the member.
 class suspicion {
@@ -40,9 +41,10 @@ class suspicion {
   /// Those that the rule may see, with their weights, and how many of them may still lie; each
   /// other one is added to `refused`, and who is discounted. In quarantine are at most `byzantine`
   /// (where the rule withstands no liar, less than half), and never so many that less than
-  /// `heard_min` are left.
+  /// `heard_min` are left. `needs_own`: the rule compares the others with this member.
   [[nodiscard]] admitted admit(std::span<const messages::contribution> heard, std::size_t byzantine,
-                               std::size_t heard_min, std::vector<refused_proposal>& refused) const;
+                               std::size_t heard_min, std::vector<refused_proposal>& refused,
+                               bool needs_own = false) const;
   /// Looks at all that were heard, adds whom the detector flags to `refused`, and closes the round
   /// of the book; `refused` already holds what the rule said.
   void examine(std::span<const messages::contribution> heard, std::size_t byzantine,
@@ -51,6 +53,11 @@ class suspicion {
   /// Writes down what the book says of each peer, or takes it over.
   void exchange(optimizers::state& s);
 
+  /// Whether the book has a record of that member.
+  [[nodiscard]] bool judges(messages::node_id member) const {
+    return member != self_ || judges_itself_;
+  }
+
   /// How many peers have so low a reputation that they are held for liars.
   [[nodiscard]] std::size_t liars() const;
 
@@ -58,6 +65,7 @@ class suspicion {
   suspicion(messages::node_id self, const plan& shared, aggregation::reputation_book& book);
 
   messages::node_id self_;
+  bool judges_itself_;
   aggregation_options options_;
   std::unique_ptr<aggregation::detector> detector_;
   aggregation::reputation_book* book_;

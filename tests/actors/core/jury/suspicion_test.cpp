@@ -94,6 +94,27 @@ TEST_CASE("whoever is in quarantine does not reach the rule, and f stays") {
   CHECK(senders(0, 9).empty());
 }
 
+TEST_CASE("a node of a mesh leaves out its own update if the others do") {
+  const auto heard = said({100, 1, 1.1F, 0.9F, 1.2F, 0.8F, 1});
+  const auto admitted_by = [&](const actors::plan& p, node_id member, bool needs_own = false) {
+    const auto judge = suspicion::make(member, p);
+    std::vector<refused_proposal> refused;
+    for (int round = 0; round < 5; ++round) {
+      judge->examine(heard, 1, refused);
+      refused.clear();
+    }
+    return judge->admit(heard, 1, 1, refused, needs_own).heard.size();
+  };
+  const auto mesh = wary(topology::mesh{}, 7, {.detect = detector::distance});
+  CHECK(admitted_by(*mesh, node_id{1}) == 6);
+  CHECK(admitted_by(*mesh, self) == 6);
+  CHECK(admitted_by(*mesh, self, true) == 7);
+  CHECK(admitted_by(*wary(topology::ring{}, 7, {.detect = detector::distance}), self) == 7);
+  const auto weighted =
+      wary(topology::mesh{}, 7, {.weights = {.reputation = true}, .detect = detector::distance});
+  CHECK(admitted_by(*weighted, self) == 7);
+}
+
 TEST_CASE("weights are multiplied by reputation and by trust") {
   const auto heard = said({1, 1, 1, 1, 1});
   const auto weights = [&](const actors::plan& p) {
