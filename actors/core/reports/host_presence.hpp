@@ -20,11 +20,12 @@ enum class lookout : unsigned char { membership, connections };
 
 /// The version of the host protocol that a host has shown in its greeting.
 enum class host_protocol : unsigned char {
-  unknown,  ///< It has not been connected with this host yet.
-  v1,       ///< It decodes the messages between nodes up to `model_request`.
-  v2,       ///< It also decodes shards, ranges and tensor announcements.
-  v3,       ///< It has also compared its settings, and takes part in the agreement on the result.
-  v4,       ///< It also aggregates by `round_context::revised`.
+  unknown,      ///< It has not been connected with this host yet.
+  v1,           ///< It decodes the messages between nodes up to `model_request`.
+  v2,           ///< It also decodes shards, ranges and tensor announcements.
+  v2_or_later,  ///< It has greeted as `v2` does, and its first message will show which.
+  v3,  ///< It has also compared its settings, and takes part in the agreement on the result.
+  v4,  ///< It also aggregates by `round_context::revised`.
 };
 
 /// To the monitor: news of another host, for the agreement on the result.
@@ -76,9 +77,12 @@ class host_presence {
   }
 
   [[nodiscard]] bool any_older_than(host_protocol version) const {
-    return std::ranges::any_of(protocols_, [version](const auto& one) {
-      return one != host_protocol::unknown && one < version;
-    });
+    return std::ranges::any_of(protocols_,
+                               [version](host_protocol one) { return is_below(one, version); });
+  }
+  /// Whether the host has shown that it speaks less than `version`.
+  [[nodiscard]] bool is_older_than(std::size_t host, host_protocol version) const {
+    return is_below(protocols_[host], version);
   }
 
   /// Whether a host speaks docs/protocols/healing.md. Set as `set_protocol` is.
@@ -111,6 +115,9 @@ class host_presence {
  private:
   using opinions = std::atomic<unsigned>;  // a bit of each lookout
 
+  static bool is_below(host_protocol one, host_protocol version) {
+    return one != host_protocol::unknown && one != host_protocol::v2_or_later && one < version;
+  }
   static unsigned bit(lookout by) { return 1U << static_cast<unsigned>(by); }
   /// Returns what was there before.
   static unsigned change(opinions& of, bool yes, lookout by) {

@@ -456,7 +456,7 @@ bool host_table::is_upgraded(std::size_t host) const {
 }
 
 bool host_table::is_older(std::size_t host) const {
-  return !is_upgraded(host) && plan_->presence->protocol(host) != host_protocol::unknown;
+  return !is_upgraded(host) && plan_->presence->is_older_than(host, host_protocol::v3);
 }
 
 bool host_table::is_reachable(std::size_t host) const {

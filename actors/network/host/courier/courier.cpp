@@ -252,8 +252,10 @@ void courier::begin() {
   const bool speaks_v2 = stream_.speaks_v2();
   // Version 3 shows only with the first message, and a reconnection must not change a round's mean.
   if (const auto& presence = peer_.run->presence;
-      presence && !(speaks_v2 && presence->protocol(peer_.host) >= host_protocol::v3))
-    presence->set_protocol(peer_.host, speaks_v2 ? host_protocol::v2 : host_protocol::v1);
+      presence && !(speaks_v2 && presence->protocol(peer_.host) >= host_protocol::v2)) {
+    const auto least = peer_.settings.binding ? host_protocol::v2_or_later : host_protocol::v2;
+    presence->set_protocol(peer_.host, speaks_v2 ? least : host_protocol::v1);
+  }
   evidence_.restart(gate_.line().greeted_at());
   dialer_.connected();
   unanswered_ = false;
@@ -286,7 +288,6 @@ bool courier::negotiate(const messages::dispatch& what) {
     lose();
     return true;
   }
-  has_shown_version_ = true;
   const auto* posted = std::get_if<messages::posting>(&what);
   const auto is_about = [&](std::string_view topic) {
     return posted != nullptr && posted->topic == topic && posted->host == peer_.host;
@@ -294,8 +295,11 @@ bool courier::negotiate(const messages::dispatch& what) {
   // A host with another list of hosts may have another number in it.
   const bool has_settings = posted != nullptr && posted->topic == settings_topic;
   const bool is_first = !std::exchange(has_compared_, true);
-  if (is_first && !has_settings && peer_.run->presence)
-    peer_.run->presence->set_heals(peer_.host, false);
+  if (const auto& presence = peer_.run->presence; is_first && !has_settings && presence) {
+    presence->set_heals(peer_.host, false);
+    if (presence->protocol(peer_.host) == host_protocol::v2_or_later)
+      presence->set_protocol(peer_.host, host_protocol::v2);
+  }
   const auto* theirs = has_settings ? posted : nullptr;
   if (peer_.settings.binding && (has_settings || (is_first && !admitted_ && !admits_at_)) &&
       !compare_settings(theirs))
@@ -379,7 +383,7 @@ void courier::lose() {
   close(gone_);
   admitted_ = false;
   if (const auto& presence = peer_.run->presence;
-      presence && !has_shown_version_ && presence->protocol(peer_.host) == host_protocol::v2)
+      presence && presence->protocol(peer_.host) == host_protocol::v2_or_later)
     presence->set_protocol(peer_.host, host_protocol::unknown);
   stream_.close();
   count(peer_.totals().connections_lost);

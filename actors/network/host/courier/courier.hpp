@@ -96,8 +96,7 @@ class courier {
   bool connecting_ = false;
   bool unanswered_ = false;  ///< The last greeting has led to no connection.
   bool admitted_ = false;
-  bool has_compared_ = false;       ///< The first message of this connection has arrived.
-  bool has_shown_version_ = false;  ///< It has sent something other than a rejection.
+  bool has_compared_ = false;  ///< The first message of this connection has arrived.
 };
 
 }  // namespace starling::actors
