@@ -221,7 +221,24 @@ void run_agreement::withdraw() {
   phase_ = phase::done;
 }
 
+/// A root that signed now would not start again, and hosts without a connection would never get the
+/// result. From its checkpoint it can finish the run with them.
+bool run_agreement::signs_after_restart() const {
+  const auto& options = plan_->options;
+  if (phase_ != phase::reporting || root_ != here_ || !options.hosts.needs_majority() ||
+      !options.checkpoint.automatic || !plan_->presence->will_return())
+    return false;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    if (hosts_.is_awaited(i) && !hosts_.is_reachable(i)) return true;
+  }
+  return is_held();
+}
+
 void run_agreement::abort() {
+  if (signs_after_restart()) {
+    own_.stopped_by = stop_reason::interrupted;
+    withdraw();
+  }
   aborted_ = true;
   for (std::size_t i = 0; i < hosts_.size(); ++i) hosts_.give_up_on(i);
 }
@@ -461,6 +478,7 @@ void run_agreement::review_signatures(time_point now) {
 
 void run_agreement::complete(run_result& result) const {
   const bool agreed = own_.succeeded() && failure_.empty();
+  if (own_.stopped_by == stop_reason::interrupted) result.stopped_by = own_.stopped_by;
   if (!failure_.empty()) {
     result.stopped_by = stop_reason::no_agreement;
     result.detail = failure_;

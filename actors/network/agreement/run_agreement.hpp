@@ -89,6 +89,7 @@ class run_agreement final : public result_agreement {
   void sign(messages::time_point now);
   void review_signatures(messages::time_point now);
   void withdraw();
+  [[nodiscard]] bool signs_after_restart() const;
   [[nodiscard]] std::vector<host_statement> candidates() const;
   [[nodiscard]] bool has_majority() const;
 
