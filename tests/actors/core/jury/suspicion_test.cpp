@@ -95,7 +95,7 @@ TEST_CASE("whoever is in quarantine does not reach the rule, and f stays") {
 }
 
 TEST_CASE("a node of a mesh leaves out its own update if the others do") {
-  const auto heard = said({100, 1, 1.1F, 0.9F, 1.2F, 0.8F, 1});
+  const auto heard = said({100, 1, 1, 1, 1, 1, 1});
   const auto admitted_by = [&](const actors::plan& p, node_id member, bool needs_own = false) {
     const auto judge = suspicion::make(member, p);
     std::vector<refused_proposal> refused;
@@ -108,6 +108,7 @@ TEST_CASE("a node of a mesh leaves out its own update if the others do") {
   const auto mesh = wary(topology::mesh{}, 7, {.detect = detector::distance});
   CHECK(admitted_by(*mesh, node_id{1}) == 6);
   CHECK(admitted_by(*mesh, self) == 6);
+  CHECK(mesh->books->at(self).reputation(self) == mesh->books->at(node_id{1}).reputation(self));
   CHECK(admitted_by(*mesh, self, true) == 7);
   CHECK(admitted_by(*wary(topology::ring{}, 7, {.detect = detector::distance}), self) == 7);
   const auto weighted =
@@ -169,7 +170,7 @@ TEST_CASE("whose weight is under half the mean is reported once a round, and it 
 }
 
 TEST_CASE("a detector's findings are reported and enter the book; oneself is never suspected") {
-  const auto p = wary(topology::mesh{}, 7, {.detect = detector::distance});
+  const auto p = wary(topology::ring{}, 7, {.detect = detector::distance});
   const auto judge = suspicion::make(self, *p);
   std::vector<refused_proposal> refused = {{node_id{2}, refusal::outvoted, 1, 0}};
   judge->examine(said({900, 1.1F, 1.2F, 1.3F, 900, 1.4F, 1}), 2, refused);
@@ -194,7 +195,7 @@ TEST_CASE("what liars only try enters no book, what a member decides does") {
 }
 
 TEST_CASE("refusals and absences are noted, one's own judgements not twice") {
-  const auto p = wary(topology::mesh{}, 9, {.reputation = {.enabled = true}});
+  const auto p = wary(topology::ring{}, 9, {.reputation = {.enabled = true}});
   const auto judge = suspicion::make(self, *p);
   const std::vector<refused_proposal> refused = {
       {node_id{1}, refusal::non_finite}, {node_id{2}, refusal::duplicate},
