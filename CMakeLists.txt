@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4)
 if(SKBUILD)  # before project() looks for a compiler
   include(cmake/StarlingSystemPackages.cmake)
 endif()

@@ -1,18 +1,19 @@
-# How everything is compiled: C++20, warnings as errors, ccache where present, sanitizers by name.
-set(CMAKE_CXX_STANDARD 20)
+# How everything is compiled: C++23, warnings as errors, ccache where present, sanitizers by name.
+set(CMAKE_CXX_STANDARD 23)  # the installed headers and the firmware need only C++20
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and the scan reads every unit twice
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 
 set(STARLING_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example address,undefined")
-# Warnings are errors with the compilers of Debian 12, which CI uses. A warning that another
-# compiler adds must not stop a user's build.
+# Warnings are errors in the builds that are tested. A warning that another compiler adds must not
+# stop a user's build.
 set(strict OFF)
 if("${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_CXX_FLAGS}"
-    MATCHES "^(12\\.2\\.0|14\\.0\\.6) x86_64 $")
+    MATCHES "^(12\\.2\\.0|16\\.2\\.0) x86_64 $")
   set(strict ON)
 endif()
 option(STARLING_WARNINGS_AS_ERRORS "Treat warnings as errors" ${strict})

@@ -2,10 +2,10 @@
 # clang. Without them, or with a compiler or flags of the user's choice, one compiler does it all.
 # Under sanitizers, clang is the only compiler, and sanitized_compile.sh takes that script's place.
 # Included once all targets exist.
-option(STARLING_QUICK_TOOLS "In the quick build, use clang 19 and lld where they are installed" ON)
+option(STARLING_QUICK_TOOLS "In the quick build, use clang 22 and lld where they are installed" ON)
 if(STARLING_SANITIZE)
   set(quick_name sanitized_compile.sh)
-  set(quick_compiler "Clang 19")
+  set(quick_compiler "Clang 22")
 else()
   set(quick_name quick_compile.sh)
   set(quick_compiler GNU)
@@ -16,14 +16,14 @@ if(NOT (STARLING_QUICK AND STARLING_QUICK_TOOLS AND STARLING_SHELLS AND PROJECT_
     OR CMAKE_CROSSCOMPILING OR DEFINED CACHE{CMAKE_CXX_COMPILER_LAUNCHER})
   return()
 endif()
-foreach(tool IN ITEMS clang++-19 opt-19 llc-19 ld.lld-19)
+foreach(tool IN ITEMS clang++-22 opt-22 llc-22 ld.lld-22)
   find_program(path_of_${tool} ${tool} NO_CACHE)
   if(NOT path_of_${tool})
     message(NOTICE "The quick build takes about twice as long, because ${tool} is not installed")
     return()
   endif()
 endforeach()
-file(REAL_PATH ${path_of_ld.lld-19} llvm_folder)
+file(REAL_PATH ${path_of_ld.lld-22} llvm_folder)
 cmake_path(GET llvm_folder PARENT_PATH llvm_folder)
 
 set(quick_script ${CMAKE_CURRENT_LIST_DIR}/${quick_name})
@@ -38,10 +38,17 @@ endif()
 # Ninja and ccache see only GCC's command, so it must change with the script and with clang.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${quick_script})
 file(READ ${quick_script} script_text)
-execute_process(COMMAND clang++-19 --version OUTPUT_VARIABLE clang_version)
+execute_process(COMMAND clang++-22 --version OUTPUT_VARIABLE clang_version)
 string(MD5 tools_hash "${script_text}${clang_version}")
 set(quick_options -DSTARLING_TOOLS_HASH=${tools_hash}
   -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=../../)
+if(NOT STARLING_SANITIZE)  # both must read the same standard library, where a machine has several
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-libgcc-file-name OUTPUT_VARIABLE libgcc
+    OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  file(REAL_PATH ${libgcc} libgcc)
+  cmake_path(GET libgcc PARENT_PATH gcc_folder)
+  list(APPEND quick_options -DSTARLING_GCC_FOLDER=${gcc_folder})
+endif()
 if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14)  # symbols do not yet include constraints
   list(APPEND quick_options -DSTARLING_CLANG_ABI=17)
 endif()
@@ -60,7 +67,7 @@ foreach(header IN ITEMS standard swarm)
     COMMENT "Checking the headers of ${header}.pch")
   add_custom_command(OUTPUT ${file} DEPFILE ${file}.d DEPENDS ${file}.stamp VERBATIM
     COMMAND ${quick_script} ${CMAKE_CXX_COMPILER} ${quick_options} ${sanitizer_options} ${folders}
-      -std=c++20 -Og -DNDEBUG -D_GLIBCXX_ASSERTIONS -DSTARLING_PRECOMPILED=${header}
+      -std=c++23 -Og -DNDEBUG -D_GLIBCXX_ASSERTIONS -DSTARLING_PRECOMPILED=${header}
       -MD -MF ${file}.d
       -x c++-header ${CMAKE_CURRENT_LIST_DIR}/precompiled/${header}.hpp -o ${file})
   add_custom_target(precompiled_${header} DEPENDS ${file})

@@ -15,18 +15,18 @@ while shift && [ $# -gt 0 ]; do
     *) options+=("$1") ;;
   esac
 done
-[[ $level == -Og && $standard == -std=c++20 && -n $header ]] || exec "${command[@]}"
+[[ $level == -Og && $standard == -std=c++23 && -n $header ]] || exec "${command[@]}"
 
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1
 clang=("${command[0]}" "${checks[@]}" -fPIC -fno-omit-frame-pointer -ffp-contract=off)
-front=("${clang[@]}" "${options[@]}" -Wno-deprecated-declarations -std=c++20 -pthread -O1
+front=("${clang[@]}" "${options[@]}" -Wno-deprecated-declarations -std=c++23 -pthread -O1
   -fno-strict-aliasing -Xclang -disable-llvm-passes)
 [[ $output != *.pch ]] || exec "${front[@]}" -fpch-instantiate-templates -o "$output"
 
 trap 'rm -f "$output.bc"' EXIT
 passes='function(lower-expect,sroa),cgscc(inline,function(sroa,early-cse,simplifycfg))'
 "${front[@]}" -include-pch "precompiled/$header.pch" -emit-llvm -o - |
-  opt-19 -disable-verify -passes="$passes,elim-avail-extern,globaldce" \
+  opt-22 -disable-verify -passes="$passes,elim-avail-extern,globaldce" \
     -inline-threshold=60 -inlinehint-threshold=60 -o "$output.bc"
 "${clang[@]}" -Qunused-arguments -O0 -ffunction-sections -fdata-sections -c "$output.bc" \
   -o "$output"

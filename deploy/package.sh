@@ -7,6 +7,7 @@ cd "$(dirname "$(readlink -f "$0")")/.."
 source deploy/packages.sh
 
 install_missing "${packages_build[@]}" "${packages_package[@]}"
+use_debian_compiler
 configure_optimised
 if [ "${1:-}" = --python ]; then
   install_missing "${packages_python[@]}"

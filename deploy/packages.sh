@@ -16,7 +16,7 @@ packages_libraries=(
 packages_optional=(
   libprotozero-dev libpng-dev libturbojpeg0-dev libminiupnpc-dev libnatpmp-dev libsqlite3-dev wabt
 )
-packages_quick=(clang-19 llvm-19 lld-19)  # they halve the time of the quick build
+packages_quick=(clang-22 llvm-22 lld-22)  # they halve the time of the quick build
 packages_build=(
   "${packages_compiler[@]}" cmake ninja-build ccache "${packages_libraries[@]}"
   "${packages_optional[@]}" cyclonedds-dev cyclonedds-tools
@@ -38,11 +38,12 @@ packages_lint=(git python3 shellcheck flake8)  # and ESLint from npm, mypy from 
 # debian_codename: prints the codename of this system's release, such as bookworm.
 debian_codename() { sed -n 's/^VERSION_CODENAME=//p' /etc/os-release; }
 
-# Formatting and clang-tidy's findings depend on the version of clang. The project uses version 14,
-# which Debian 13 does not have. There, the checks that need it are skipped by name.
-packages_clang=()
+# The formatting, and the WebAssembly of the job examples, are those of clang 14, which Debian 13
+# does not have. There, the checks that need it are skipped by name.
+packages_clang=(clang-22 clang-tidy-22)
+has_clang_14=
 if [ "$(debian_codename)" != trixie ]; then
-  packages_clang=(clang-14 clang-tidy-14 clang-format-14)
+  has_clang_14=yes
   packages_test+=(clang-format-14)
 fi
 
@@ -146,4 +147,15 @@ build_program() {
 configure_optimised() {
   [ -f build/release/build.ninja ] || configure release "${options_program[@]}"
   configure release -DSTARLING_QUICK=OFF -DCMAKE_BUILD_TYPE=Release
+}
+
+# use_debian_compiler: for build/release, before it is configured for packages. The machines that
+# install them have Debian's C++ library, and not that of a newer compiler.
+use_debian_compiler() {
+  local cache=build/release/CMakeCache.txt debian='(/usr)?/(bin|lib)/'
+  [[ $(command -v "${CXX:-c++}") =~ ^$debian ]] || export CC=/usr/bin/cc CXX=/usr/bin/c++
+  if [ -f $cache ] && ! grep -qE "^CMAKE_CXX_COMPILER:[A-Z]*=$debian" $cache; then
+    say "packages need Debian's compiler, so build/release is configured anew"
+    rm -rf $cache build/release/{CMakeFiles,build.ninja}
+  fi
 }

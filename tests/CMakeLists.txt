@@ -1,4 +1,6 @@
 find_package(doctest CONFIG REQUIRED)
+# For clang, Debian's doctest includes <ciso646>, which has a #warning since GCC 15.
+target_compile_options(doctest::doctest INTERFACE -Wno-cpp)
 
 set(STARLING_TEST_DATA "${PROJECT_SOURCE_DIR}/../shared/data" CACHE PATH
   "Real data and outside vectors that tests read in place")

@@ -75,11 +75,11 @@ group formal 2 \
   ''
 group serve 5 \
   '^actors/jobs/|^deploy/(server|jobs|systemd|monitoring|containers)/|/(serve|schedulers|http)/' \
-  "curl chromium strace systemd ${packages_clang:+clang-14 lld-14}"
+  "curl chromium strace systemd ${has_clang_14:+clang-14 lld-14}"
 group toolchains 5 \
   '^actors/jobs/sandbox/|^deploy/server/|^examples/jobs/|^docs/guides/tasks|/integration/serve/' \
   "emscripten rustc libstd-rust-dev-wasm32 nginx-light python3-venv curl \
-    ${packages_clang:+clang-14 lld-14}"
+    ${has_clang_14:+clang-14 lld-14}"
 group federation 9 \
   'federation|^deploy/(monitoring|server/live)/|/_site_run|/_isolation/' \
   'chromium iproute2 nftables nginx-light systemd systemd-container tinyproxy-bin'
@@ -114,9 +114,9 @@ group soak 15 \
 group benchmarks 45 \
   '^(deploy/experiments/bench|docs/benchmarks|tests/(integration/)?benchmarks)/|/bench_' \
   "python3-venv ${packages_firmware[*]} ${packages_firmware_riscv[*]}"
-group asan 50 '^cmake/(unchecked|.*[sS]anitize)|^tests/sanitizers/' libclang-rt-19-dev
-group tsan 30 '^actors/core/spawn/|^messages/threads/|^tests/sanitizers/' libclang-rt-19-dev
-group fuzz 45 '^tests/fuzz/' libclang-rt-19-dev
+group asan 50 '^cmake/(unchecked|.*[sS]anitize)|^tests/sanitizers/' libclang-rt-22-dev
+group tsan 30 '^actors/core/spawn/|^messages/threads/|^tests/sanitizers/' libclang-rt-22-dev
+group fuzz 45 '^tests/fuzz/' libclang-rt-22-dev
 group install 28 \
   '^(cmake/|CMake|pyproject|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
   "mmdebstrap git libtorch-dev ${packages_package[*]}"

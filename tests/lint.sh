@@ -28,7 +28,7 @@ lint() {
   [ $# -eq 0 ] || $command "$@" || failed+=("$name")
 }
 tidy() {
-  # Configured each time, for the files there are now. Clang 14 cannot parse LibTorch's headers.
+  # Configured each time, for the files there are now. LibTorch may be missing.
   cmake --preset tidy -DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON \
     -DSTARLING_TORCH=OFF >&2 && tests/tidy.py build/tidy "$since"
 }
@@ -57,12 +57,12 @@ lint shellcheck 'shellcheck --external-sources' "${shell[@]}"
 lint flake8 'flake8 --max-line-length=100 --extend-ignore=E731' "${python[@]}"
 lint 'mypy --strict, on the package' 'check_types --strict' "${python_typed[@]}"
 lint 'mypy, on other source' check_types_by_project "${python_other[@]}"
-lint eslint 'npm exec --yes --package eslint@9 -- eslint --config tests/eslint.config.mjs' \
+lint eslint 'npm exec --yes --package eslint@10 -- eslint --config tests/eslint.config.mjs' \
   "${script[@]}"
-if [ ${#packages_clang[@]} -gt 0 ]; then
+if [ -n "$has_clang_14" ]; then
   lint clang-format 'clang-format-14 --dry-run -Werror' "${changed[@]}"
-  lint clang-tidy tidy "${changed[@]}"
 else
-  say "skipped: clang-format and clang-tidy, because this release of Debian has no version 14"
+  say "skipped: clang-format, because this release of Debian has no version 14"
 fi
+lint clang-tidy tidy "${changed[@]}"
 [ ${#failed[@]} -eq 0 ] || { say "found something: ${failed[*]}" && exit 1; }

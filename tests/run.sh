@@ -10,7 +10,7 @@
 #   --release  optimised
 #   --debug    without optimisation, file by file
 #   --asan     under the address and undefined-behaviour sanitizers; the group asan is shorter
-#   --clang    built with clang 14
+#   --clang    built with clang 22
 #   --tidy     clang-format and clang-tidy over every source; runs no test
 #   --fuzz     the group fuzz, with 60 seconds for each target, or STARLING_FUZZ_SECONDS
 # STARLING_TEST_DATA names the folder with real data and outside vectors (default: ../shared/data).
@@ -56,11 +56,11 @@ while [ $# -gt 0 ]; do
       shift
       ;;
     --release | --debug) presets+=("${1#--}") ;;
-    --asan) presets+=(asan) packages+=(libclang-rt-19-dev) ;;
+    --asan) presets+=(asan) packages+=(libclang-rt-22-dev) ;;
     --fuzz) chosen+=(fuzz) && export STARLING_FUZZ_SECONDS=${STARLING_FUZZ_SECONDS:-60} ;;
     --clang | --tidy)
-      if [ ${#packages_clang[@]} -eq 0 ]; then
-        say "$1 needs clang 14, which Debian 12 has and this release does not" && exit 2
+      if [[ $1 == --tidy && -z $has_clang_14 ]]; then
+        say "$1 needs clang-format 14, which Debian 12 has and this release does not" && exit 2
       fi
       presets+=("${1#--}")
       packages+=("${packages_clang[@]}")
@@ -146,6 +146,7 @@ for preset in "${presets[@]}"; do
     OPENBLAS_NUM_THREADS=1 OPENBLAS_CORETYPE=HASWELL env -C "build/$preset/tests" ./core_tests \
       --test-suite-exclude="$(IFS=, && echo "${groups[*]}")"
   else
+    [[ $preset != release || ! " ${chosen[*]} " =~ \ (wheel|install)\  ]] || use_debian_compiler
     configure "$preset" "${options[@]}"
     [ "$preset" != release ] || configure_optimised
     build "$preset" "${targets[@]}"

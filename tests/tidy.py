@@ -24,7 +24,7 @@ import tempfile
 SLOW_CHECKS = ["reserved-identifier", "stringview-nullptr", "multiple-statement-macro",
                "suspicious-semicolon"]
 # The static analyzer follows fewer paths than in `tests/run.sh --tidy`, in a fraction of the time.
-CHECKER = ["clang-tidy-14", "--quiet", "--config-file=.clang-tidy", "--header-filter=.*",
+CHECKER = ["clang-tidy-22", "--quiet", "--config-file=.clang-tidy", "--header-filter=.*",
            "--checks=" + ",".join(f"-bugprone-{name}" for name in SLOW_CHECKS),
            *(f"--extra-arg={word}"
              for word in ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"))]
@@ -95,7 +95,7 @@ def area_of(path):
 def options_for(paths, known):
     """The options of these files together; a header has those of the nearest source file."""
     sources = [path for path in paths if path in known]
-    usual = (path for path, words in known.items() if "-std=c++20" in words)
+    usual = (path for path, words in known.items() if "-std=c++23" in words)
     sources = sources or [min(usual, key=lambda path: -len(os.path.commonpath([path, paths[0]])))]
     options = list(known[sources[0]])
     for path in sources[1:]:
@@ -124,7 +124,7 @@ def check_unit(paths, lines, known):
         unit.write(joined_text(paths))
         unit.flush()
         # With comments, which can silence a check.
-        text = subprocess.run(["clang++-14", *options, "-E", "-C", "-P", unit.name],
+        text = subprocess.run(["clang++-22", *options, "-E", "-C", "-P", unit.name],
                               capture_output=True, check=False).stdout
         text = text.replace(os.getcwdb(), b".")  # so that all clones share the cache
         settings = pathlib.Path(".clang-tidy").read_bytes() + repr((CHECKER, line_filter)).encode()

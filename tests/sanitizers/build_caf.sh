@@ -27,5 +27,5 @@ for part in core io openssl; do
 done
 sed -i '/native_socket.cpp/i #define port_of port_of_native_socket' io.cpp  # two files define it
 for part in core io openssl; do [ -f $part.o ] || echo $part.cpp; done |
-  xargs -r -P "$(nproc)" -n 1 clang++-19 -std=c++17 -O1 -g1 -fPIC -w -fsanitize=thread -c
+  xargs -r -P "$(nproc)" -n 1 clang++-22 -std=c++17 -O1 -g1 -fPIC -w -fsanitize=thread -c
 for part in core io openssl; do ar rcs "libcaf_$part.a" "$part.o"; done
