@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Creates or updates build/environments/NAME: a virtual environment of Debian's Python with the
-# newest releases on PyPI that NAME.txt allows. Prints its path.
+# Creates or updates build/environments/NAME: a virtual environment with the newest releases on
+# PyPI that NAME.txt allows. Prints its path. It has the Python of .python-version, or else Debian's.
 # Usage: deploy/environment.sh FOLDER/NAME.txt
 set -euo pipefail
 requirements=$(realpath -e "${1:?usage: deploy/environment.sh FOLDER/NAME.txt}")
@@ -25,7 +25,13 @@ index=${PIP_INDEX_URL:-$("$installer/bin/pip" config get global.index-url 2>/dev
 export SSL_CERT_FILE=${SSL_CERT_FILE:-/etc/ssl/certs/ca-certificates.crt}
 uv() { "$installer/bin/uv" "$@" --quiet --no-config >&2; }
 
-[ -x "$environment/bin/python" ] || uv venv --python /usr/bin/python3 "$environment"
+wanted=python$(<.python-version)
+find_base='import os, sys; print(os.path.realpath(sys.executable))'
+if ! python=$("$wanted" -c "$find_base" 2>/dev/null); then
+  python=$(realpath /usr/bin/python3)
+  say "$wanted is not on PATH: $environment has $python"
+fi
+[ "$environment/bin/python" -ef "$python" ] || uv venv --clear --python "$python" "$environment"
 install=(pip install --python "$environment" --requirement "$requirements")
 if ! uv "${install[@]}" --upgrade; then
   uv "${install[@]}" --offline

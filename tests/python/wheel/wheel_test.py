@@ -11,7 +11,7 @@ import pytest
 import hosts
 from installation import SOURCE, Installation, find_interpreter, run
 
-VERSIONS = ["3.10", "3.11", "3.12", "3.13", "3.14"]
+VERSIONS = ["3.10", "3.11", "3.12", "3.13", "3.14", "3.15"]
 SYSTEM_LIBRARY = re.compile(
     r"/(ld-linux[\w-]*|lib(c|m|dl|rt|pthread|z)|libstdc\+\+|libgcc_s)\.so")
 
