@@ -17,7 +17,7 @@ import tempfile
 import unittest
 
 BINARY, SOURCE = (pathlib.Path(word).resolve() for word in sys.argv[1:3])
-RUNTIME = "onnxruntime-web@1.20.1"
+RUNTIME = "onnxruntime-web@1.31.1"
 CACHE = pathlib.Path(BINARY).parent.parent / "npm"
 
 PICTURES = {"kind": "digits", "samples": 300, "side": 12}

@@ -5,7 +5,7 @@ endif()
 
 set(npm ${PROJECT_BINARY_DIR}/npm-docs)
 add_test(NAME "docs: npm installs a browser driver"
-  COMMAND npm install --ignore-scripts --no-audit --no-fund --prefix ${npm} playwright-core@1.64.1)
+  COMMAND npm install --ignore-scripts --no-audit --no-fund --prefix ${npm} playwright-core@1.66.1)
 set_tests_properties("docs: npm installs a browser driver"
   PROPERTIES FIXTURES_SETUP npm_docs LABELS docs TIMEOUT 600)
 starling_script_test("docs: the site builds strictly and works in a browser without a network"

@@ -3,8 +3,8 @@ target_link_libraries(unruly PRIVATE starling_build Starling::starling)
 
 add_test(NAME "serve: npm brings a browser's driver, linters and a compiler"
   COMMAND npm install --ignore-scripts --no-audit --no-fund --prefix ${PROJECT_BINARY_DIR}/npm-serve
-    playwright-core@1.64.1 @apidevtools/swagger-parser@10.1.1 kubernetes-models@4.5.1
-    dockerfile-utils@0.16.3 assemblyscript@0.27.31)
+    playwright-core@1.66.1 @apidevtools/swagger-parser@13.1.1 kubernetes-models@5.1.0
+    dockerfile-utils@0.16.3 assemblyscript@0.28.21)
 set_tests_properties("serve: npm brings a browser's driver, linters and a compiler"
   PROPERTIES FIXTURES_SETUP npm TIMEOUT 600)
 foreach(part client command_inputs compiled durability http jobs predict site services store

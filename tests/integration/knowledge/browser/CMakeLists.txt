@@ -15,7 +15,7 @@ set_tests_properties(${name} PROPERTIES ENVIRONMENT "${variables}" SKIP_RETURN_C
 
 set(name "knowledge: npm installs GUN, TypeScript and a browser driver")
 add_test(NAME ${name} COMMAND npm install --ignore-scripts --no-audit --no-fund --prefix ${npm}
-  gun@0.2020.1241 playwright-core@1.64.1 typescript@5.9.3 ws@8.23.4)
+  gun@0.2020.1250 playwright-core@1.66.1 typescript@7.1.2 ws@8.23.4)
 set_tests_properties(${name} PROPERTIES FIXTURES_SETUP npm_browser LABELS knowledge TIMEOUT 600)
 
 function(browser_test name)
