@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Creates or updates build/environments/NAME: a virtual environment with the newest releases on
-# PyPI that NAME.txt allows. Prints its path. It has the Python of .python-version, or else Debian's.
+# PyPI that NAME.txt allows, for the Python of .python-version or else Debian's. Prints its path.
 # Usage: deploy/environment.sh FOLDER/NAME.txt
 set -euo pipefail
 requirements=$(realpath -e "${1:?usage: deploy/environment.sh FOLDER/NAME.txt}")

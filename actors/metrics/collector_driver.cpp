@@ -1,8 +1,25 @@
 #include "actors/metrics/collector_driver.hpp"
 
+#include <dlfcn.h>
+#include <pthread.h>
+
 #include <algorithm>
+#include <cstddef>
 #include <iterator>
 #include <utility>
+
+// The exposer's web server, CivetWeb, asks for stacks of 100 KiB and has no setting for that. glibc
+// takes thread-local storage out of a stack, and OpenBLAS has 60 KiB of it, so a scrape can
+// overflow the rest. This replaces glibc's function wherever a collector is linked, and enlarges
+// that one size.
+extern "C" [[gnu::weak]] int pthread_attr_setstacksize(pthread_attr_t* attributes,
+                                                       std::size_t bytes) noexcept {
+  constexpr std::size_t civetweb_bytes = 102'400;
+  constexpr std::size_t enough_bytes = 8 << 20;  // the usual default
+  const auto next = reinterpret_cast<decltype(&pthread_attr_setstacksize)>(
+      dlsym(RTLD_NEXT, "pthread_attr_setstacksize"));
+  return next(attributes, bytes == civetweb_bytes ? enough_bytes : bytes);
+}
 
 namespace starling {
 

@@ -19,8 +19,10 @@ def check(folder, program):
         f"scrape_configs: [{{job_name: own, static_configs: [{{targets: ['{target}']}}]}}]\n")
     scrape = ["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data",
               "--web.listen-address=127.0.0.1:0"]
+    # As if the application had 64 KiB of thread-local data, which comes out of every stack.
+    start = ["env", "GLIBC_TUNABLES=glibc.rtld.optional_static_tls=65536", program, target]
     with running(scrape, folder, "prometheus.log") as prometheus, \
-         running([program, target], folder, "application.log") as application:
+         running(start, folder, "application.log") as application:
         server = wait_for("Prometheus listens", lambda: listening_on(folder), prometheus)
 
         def expect(expression):
