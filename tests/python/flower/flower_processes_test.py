@@ -1,4 +1,5 @@
 """Apps over worker processes and across hosts."""
+import ctypes
 import json
 import os
 import select
@@ -68,7 +69,8 @@ def test_a_busy_worker_ends_when_the_command_is_stopped(tmp_path, number):
                 threading.Event().wait(0.01)
         """)
     command = start_command(app, "--processes", 1)
-    worker = os.pidfd_open(int(command.stdout.readline()))
+    worker = ctypes.CDLL(None).pidfd_open(int(command.stdout.readline()), 0)  # os may lack it
+    assert worker >= 0
     command.send_signal(number)
     status, _, errors = finish(command)
     assert select.select([worker], [], [], hosts.SECONDS_MAX)[0]
