@@ -15,8 +15,8 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
-from third_party import (add_licences, libraries_to_bundle, link_expat, owner_of,
-                         packages_compiled_in, run)
+from third_party import (SYSTEM_LIBRARY, add_licences, libraries_to_bundle, link_expat,
+                         loaded_libraries, owner_of, packages_compiled_in, run)
 
 #: The newest symbol versions of these libraries that a portable archive may need.
 BASELINE = {"GLIBC": "2.35", "GLIBCXX": "3.4.30", "CXXABI": "1.3.13", "GCC": "12.0.0"}
@@ -59,8 +59,8 @@ def point_to_libraries(program: Path, folder: Path) -> None:
     # DT_RPATH, unlike DT_RUNPATH, also applies to what the libraries need. Unlike LD_LIBRARY_PATH,
     # it is not inherited by the programs that this one starts.
     run("patchelf", "--force-rpath", "--set-rpath", "$ORIGIN/../lib/starling", program)
-    for soname, path in libraries_to_bundle(program).items():
-        if path.parent != folder:
+    for soname, path in loaded_libraries(program).items():
+        if path.parent != folder and not SYSTEM_LIBRARY.match(soname):
             raise SystemExit(f"{program}: loads {soname} from {path}, outside the archive")
 
 

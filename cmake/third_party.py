@@ -20,6 +20,8 @@ DISTRIBUTED = ("messages", "transports", "aggregation", "optimizers", "actors", 
 #: the program loads need the system's C++ library.
 SYSTEM_LIBRARY = re.compile(
     r"(ld-linux[\w-]*|lib(c|m|mvec|dl|rt|pthread|resolv|stdc\+\+|gcc_s))\.so")
+#: GCC's run-time libraries.
+COMPILER_LIBRARY = re.compile(r"lib(atomic|gcc_s|gfortran|gomp|quadmath|stdc\+\+)\.so")
 #: Expat's only need of glibc 2.36, which would shut out Ubuntu 22.04. It asks for a few bytes.
 RANDOM_FOR_EXPAT = """#include <stdlib.h>
 #include <unistd.h>
@@ -38,13 +40,23 @@ def run(*command: str | Path) -> str:
     return done.stdout
 
 
-def shared_libraries(program: Path) -> dict[str, Path]:
+def loaded_libraries(program: Path) -> dict[str, Path]:
     """The libraries that a program loads at its start, directly or not, by soname."""
     listed = run("env", "-u", "LD_LIBRARY_PATH", "-u", "LD_PRELOAD", "ldd", program)
     if missing := re.findall(r"(\S+) => not found", listed):
         raise SystemExit(f"{program}: needs {', '.join(missing)}, which cannot be found")
     found = re.findall(r"^\s*([^/\s]+) => (/.*) \(0x\w+\)$", listed, re.M)
     return {soname: Path(path).resolve() for soname, path in found}
+
+
+def shared_libraries(program: Path) -> dict[str, Path]:
+    """The same, with Debian's copy where a newer compiler has put its run-time library first."""
+    libraries = loaded_libraries(program)
+    for soname in filter(COMPILER_LIBRARY.match, list(libraries)):
+        debians = Path(run("/usr/bin/cc", f"-print-file-name={soname}").strip())
+        if debians.is_absolute():
+            libraries[soname] = debians.resolve()
+    return libraries
 
 
 def packages_of(files: Iterable[Path]) -> set[str]:

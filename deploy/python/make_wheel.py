@@ -16,8 +16,8 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "cmake"))
-from third_party import (SOURCE, add_licences, libraries_to_bundle, link_expat,  # noqa: E402
-                         owner_of, packages_compiled_in, run)
+from third_party import (COMPILER_LIBRARY, SOURCE, add_licences,  # noqa: E402
+                         libraries_to_bundle, link_expat, owner_of, packages_compiled_in, run)
 
 BINARIES = ("_native.abi3.so", "bin/starling")
 
@@ -55,7 +55,13 @@ def link_own_expat(package: Path, folder: Path) -> None:
         run("patchelf", "--set-soname", library.name, library)
     for binary in BINARIES:
         run("patchelf", "--replace-needed", "libexpat.so.1", library.name, package / binary)
-    os.environ["LD_LIBRARY_PATH"] = str(folder)
+
+
+def link_compiler_libraries(package: Path, folder: Path) -> None:
+    """Makes auditwheel bundle Debian's copies, and not those of a newer compiler."""
+    for soname, path in libraries_to_bundle(package / "_native.abi3.so").items():
+        if COMPILER_LIBRARY.match(soname):
+            (folder / soname).symlink_to(path)
 
 
 def packages_bundled(package: Path) -> set[str]:
@@ -73,7 +79,9 @@ def pack(folder: Path, output: Path) -> Path:
 def make_wheel(build: Path, work: Path) -> Path:
     stage(build, work / "staged")
     bundled = packages_bundled(work / "staged" / "starling")
+    link_compiler_libraries(work / "staged" / "starling", work)
     link_own_expat(work / "staged" / "starling", work)
+    os.environ["LD_LIBRARY_PATH"] = str(work)
     run("auditwheel", "repair", "--zip-compression-level", "0", "--wheel-dir", work / "repaired",
         pack(work / "staged", work / "plain"))
     run("wheel", "unpack", "--dest", work / "unpacked", next(work.glob("repaired/*.whl")))
