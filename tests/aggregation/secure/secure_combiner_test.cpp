@@ -177,9 +177,9 @@ TEST_CASE("a sum survives members whose own leaders have dropped another member"
     survivors = {0, 1, 3};
   }
   sum.run_until(secure_step::finished);
-  REQUIRE(sum.leader.sum());
-  CHECK(sum.leader.sum()->survivors == survivors);
-  CHECK(sum.leader.sum()->sum == bucket.plain_sum(survivors));
+  const auto& result = sum.leader.sum();
+  CHECK((result && result->survivors == survivors));
+  CHECK((result && result->sum == bucket.plain_sum(survivors)));
 }
 
 TEST_CASE("a false share of a seed or of a key gives no sum instead of a wrong one") {

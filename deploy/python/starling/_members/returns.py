@@ -83,7 +83,7 @@ def triple(returned: Any, first: str, source: str) -> tuple[Any, int, Mapping[st
 
 def as_number(value: Any) -> float | None:
     """Returns None unless `value` is one real number, in whatever type."""
-    if isinstance(value, (str, bytes)) or np.iscomplexobj(value if np.isscalar(value) else 0):
+    if isinstance(value, (str, bytes, complex, np.complexfloating)):
         return None
     try:
         return float(value.item() if hasattr(value, "item") else value)

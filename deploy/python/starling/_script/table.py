@@ -45,6 +45,6 @@ def read_table(place: Mapping[str, Any], path: str | None) -> dict[str, Array]:
     if start == 0:
         raise RuntimeError("table: the host cannot read it, and says why")
     head = json.loads(encoded[:start])
-    cells = np.frombuffer(encoded, np.float64, offset=start)
-    cells = cells.reshape(len(head["names"]), head["rows"])
+    shape = len(head["names"]), head["rows"]
+    cells = np.frombuffer(encoded, np.float64, offset=start).reshape(shape)
     return {name: _column(head["columns"][name], own) for name, own in zip(head["names"], cells)}
