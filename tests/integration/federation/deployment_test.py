@@ -151,7 +151,8 @@ class Deployment(consortium.Consortium):
             objects = yaml.safe_load_all(manifests)
             self.run_program("node", "-e", """
                 for (const one of JSON.parse(require('fs').readFileSync(0)))
-                  new (require(`kubernetes-models/${one.apiVersion}`)[one.kind])(one).validate();
+                  const folder = `${process.env.NODE_PATH}/kubernetes-models/${one.apiVersion}`;
+                  new (require(`${folder}/index.js`)[one.kind])(one).validate();
                 """, given=json.dumps(list(objects)))
         for at in "hub", "north":
             (self.folder / "api.json").write_text(described := self.http("/openapi.json", at=at))

@@ -26,7 +26,8 @@ faults: {work: 50ms}
 hosts:
 """
 VALIDATE = """for (const one of JSON.parse(require('fs').readFileSync(0))) {
-  new (require(`kubernetes-models/${one.apiVersion}`)[one.kind])(one).validate(); }"""
+  const models = require(`${process.env.NODE_PATH}/kubernetes-models/${one.apiVersion}/index.js`);
+  new models[one.kind](one).validate(); }"""
 PEAK_MEMORY = """import resource, subprocess, sys
 subprocess.run(sys.argv[1:], check=True)
 print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)"""

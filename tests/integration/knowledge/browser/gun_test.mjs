@@ -93,8 +93,10 @@ await runTests({
         assert.equal(JSON.parse((await once(socket, 'message'))[0]).ok, 1);
       }
     }
-    const [expected, seen] = [follow(alone.get('app')), follow(peer.get('app'))];
-    await eventually(() => Object.keys(expected).length, 2 * pairs.length);
+    // From its graph: without a peer, GUN gives a new reader only eight fields of a node.
+    const {_: metadata, ...expected} = alone._.graph.app;
+    assert.equal(Object.keys(metadata['>']).length, 2 * pairs.length);
+    const seen = follow(peer.get('app'));
     assert.deepEqual([expected.f0, expected.f1, expected.f2], [9, 5, '\uff5e']);
     await eventually(() => seen, expected);
     await eventually(() => agent.graph('app').get(), expected);
