@@ -239,7 +239,8 @@ std::vector<picture_class> pictures_at(const path& place) {
   auto found = find_pictures(place);
   if (found) return found->test.empty() ? std::move(found->train) : std::move(found->test);
   auto files = files_below(place);
-  return files.empty() ? std::vector<picture_class>() : std::vector{picture_class{"", files}};
+  if (files.empty()) return {};
+  return {picture_class{"", std::move(files)}};
 }
 
 result<read_pictures, data_error> read_classes(const std::vector<picture_class>& classes,

@@ -55,7 +55,8 @@ void split_off_rows(data_split& data, double share, table_summary& summary) {
   train->inputs.clear();
   train->targets.clear();
   auto validation = std::make_shared<dataset>(*train);
-  auto sites = data.members.empty() ? std::vector{member_examples{"", all.size()}} : data.members;
+  auto sites = data.members;
+  if (sites.empty()) sites.push_back({"", all.size()});
   std::size_t row = 0;
   for (auto& site : sites) {
     const auto count = static_cast<std::size_t>(static_cast<double>(site.train) * share);
