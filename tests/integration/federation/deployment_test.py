@@ -150,10 +150,10 @@ class Deployment(consortium.Consortium):
                              command == "site" and consortium.has_user_namespaces())
             objects = yaml.safe_load_all(manifests)
             self.run_program("node", "-e", """
-                for (const one of JSON.parse(require('fs').readFileSync(0)))
+                for (const one of JSON.parse(require('fs').readFileSync(0))) {
                   const folder = `${process.env.NODE_PATH}/kubernetes-models/${one.apiVersion}`;
                   new (require(`${folder}/index.js`)[one.kind])(one).validate();
-                """, given=json.dumps(list(objects)))
+                }""", given=json.dumps(list(objects)))
         for at in "hub", "north":
             (self.folder / "api.json").write_text(described := self.http("/openapi.json", at=at))
             self.run_program("node", "-e",
