@@ -10,15 +10,16 @@ endif()
 
 set(STARLING_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example address,undefined")
 # Warnings are errors in the builds that are tested. A warning that another compiler adds must not
-# stop a user's build.
+# stop a user's build. Where GCC 16 optimises everything, it reports bounds that are not exceeded.
+option(STARLING_QUICK "Optimise the numerical code only: builds sooner, runs slower" OFF)
 set(strict OFF)
 if("${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_CXX_FLAGS}"
-    MATCHES "^(12\\.2\\.0|16\\.2\\.0) x86_64 $")
+    MATCHES "^(12\\.2\\.0|16\\.2\\.0) x86_64 $"
+    AND (STARLING_QUICK OR CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16))
   set(strict ON)
 endif()
 option(STARLING_WARNINGS_AS_ERRORS "Treat warnings as errors" ${strict})
 option(STARLING_UNITY "Compile many sources as one unit" ON)
-option(STARLING_QUICK "Optimise the numerical code only: builds sooner, runs slower" OFF)
 
 # What `starling version` reports, and what packages require.
 if(STARLING_QUICK OR STARLING_SANITIZE OR NOT CMAKE_BUILD_TYPE MATCHES "^(Release|RelWithDebInfo)$")
