@@ -47,6 +47,8 @@ target_compile_options(starling_build INTERFACE
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
   # To GCC a changed sign is no conversion.
   $<$<CXX_COMPILER_ID:Clang>:-Wno-sign-conversion>
+  # Clang reports a deprecated function inside std::stable_sort of libstdc++ 12.
+  $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>
   $<$<BOOL:${STARLING_WARNINGS_AS_ERRORS}>:-Werror>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
   # It reports every lookup that takes a temporary key and returns a reference.

@@ -31,7 +31,7 @@ CHECKER = ["clang-tidy-22", "--quiet", "--config-file=.clang-tidy", "--header-fi
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
                      "starling-tidy")
 GCC = ["g++", "-fsyntax-only", "-Wshadow=local", "-Wno-subobject-linkage"]
-NOT_FOR_GCC = {"-Wshadow", "-Wno-everything"}
+NOT_FOR_GCC = {"-Wshadow", "-Wno-everything", "-Wno-deprecated-declarations"}
 FIRMWARE = "deploy/firmware/"  # built by another toolchain
 PATTERNS = ["*.cpp", "*.hpp"]
 
