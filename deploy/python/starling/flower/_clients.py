@@ -13,7 +13,7 @@ from flwr.clientapp import ClientApp
 from starling._members.devices import device_for
 from starling._members.random_states import RandomStates
 from starling.flower import _codec, _messages
-from starling.flower._internals import ErrorCode, adds_local_noise
+from starling.flower._internals import MESSAGE_UNAVAILABLE, ErrorCode, adds_local_noise
 from starling.flower._messages import FIRST_NODE_ID, Request
 from starling.flower._project import Project, load_component
 
@@ -71,7 +71,7 @@ class Clients:
             code = ErrorCode.LOAD_CLIENT_APP_EXCEPTION
             reason = f"this node has the app {own}, the server {request.app}"
         elif time.time() > request.expires_at + self.clock_skew_max:
-            code, reason = ErrorCode.MESSAGE_UNAVAILABLE, "the message expired before its turn"
+            code, reason = MESSAGE_UNAVAILABLE, "the message expired before its turn"
         else:
             try:
                 return self.call(node, request, message)

@@ -24,6 +24,8 @@ _Run = _find("Run", "flwr.supercore.run", "flwr.common.typing")
 RunStopped: type[BaseException] = _find("RunNotRunningException", "flwr.supercore.run",
                                         "flwr.common.typing")
 ErrorCode = _find("ErrorCode", "flwr.common.constant")
+#: Error codes for expired messages, which flwr 1.47 no longer names. Apps and hosts still see them.
+MESSAGE_UNAVAILABLE, REPLY_MESSAGE_UNAVAILABLE = 3, 4
 SERVER_NODE_ID: int = _find("SUPERLINK_NODE_ID", "flwr.common.constant")
 DEFAULT_TTL: float = _find("DEFAULT_TTL", "flwr.app", "flwr.common")
 _LEGACY_RECORDS = "flwr.compat.common.recorddict_compat", "flwr.common.recorddict_compat"

@@ -13,7 +13,8 @@ from flwr.app import Message
 from starling.calls import Reply
 from starling.flower import _messages
 from starling.flower._grid import BaseGrid
-from starling.flower._internals import DEFAULT_TTL, SERVER_NODE_ID, ErrorCode
+from starling.flower._internals import (DEFAULT_TTL, MESSAGE_UNAVAILABLE, REPLY_MESSAGE_UNAVAILABLE,
+                                        SERVER_NODE_ID, ErrorCode)
 from starling.flower._messages import FIRST_NODE_ID, Request
 from starling.flower._outcomes import Outcomes, failure_of
 from starling.flower._project import Project
@@ -141,7 +142,7 @@ class NetworkGrid(BaseGrid):
         except ValueError as error:
             return call.error(ErrorCode.UNKNOWN, str(error))
         if time.time() - answer.metadata.ttl > answer.metadata.created_at:
-            return call.error(ErrorCode.REPLY_MESSAGE_UNAVAILABLE, "the reply's TTL has expired")
+            return call.error(REPLY_MESSAGE_UNAVAILABLE, "the reply's TTL has expired")
         return answer
 
     def _take(self, message_ids: list[str]) -> list[Message]:
@@ -161,12 +162,11 @@ class NetworkGrid(BaseGrid):
         request = Request("", {}, self.run.run_id, message_id, "query", "", time.time(),
                           DEFAULT_TTL)
         return _messages.error_reply(request, SERVER_NODE_ID - FIRST_NODE_ID,
-                                     ErrorCode.MESSAGE_UNAVAILABLE,
+                                     MESSAGE_UNAVAILABLE,
                                      "no message with this id is waiting for its reply")
 
 
 def _expired(call: _Call) -> Message | None:
     if time.time() > call.request.expires_at:
-        return call.error(ErrorCode.MESSAGE_UNAVAILABLE,
-                          f"the TTL of {call.request.ttl:g} s has expired")
+        return call.error(MESSAGE_UNAVAILABLE, f"the TTL of {call.request.ttl:g} s has expired")
     return None
