@@ -116,6 +116,26 @@ def test_failures_are_error_replies_and_leave_the_state_as_it_was(tmp_path, capl
     assert "raise KeyError" in caplog.text and "4 of 6 query messages failed" in caplog.text
 
 
+def test_replies_are_pulled_by_either_keyword_or_all_at_once(tmp_path):
+    flower.run(write_app(tmp_path, """
+        import pytest
+        client.query()(lambda message, context: reply(message))
+
+        @server.main()
+        def main(grid, context):
+            def pull(**ids):
+                return [one.metadata.reply_to_message_id for one in grid.pull_messages(**ids)]
+
+            a, b, c, d = (grid.push_messages(to_all(grid, "query")) for _ in range(4))
+            grid.send_and_receive(to_all(grid, "query"))  # a node answers in order
+            with pytest.raises(ValueError, match="not both"):
+                pull(message_ids=a, reply_to_message_ids=b)
+            assert pull(reply_to_message_ids=[]) == []
+            assert pull(reply_to_message_ids=b) == b and pull(message_ids=a) == a
+            assert pull() == c + d and pull() == []
+        """), nodes=1)
+
+
 def test_timeouts_ttls_and_pulling(tmp_path):
     flower.run(write_app(tmp_path, """
         release = threading.Event()

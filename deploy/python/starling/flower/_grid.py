@@ -1,6 +1,7 @@
 """What the Grid of a run and the Grid that records a ServerApp have in common."""
 from __future__ import annotations
 
+import abc
 import itertools
 import logging
 import secrets
@@ -63,6 +64,18 @@ class BaseGrid(Grid):
                 _log.warning("the ServerApp has sent nothing yet; it may be waiting for more "
                              "than the %d nodes that there are", len(nodes))
         return nodes
+
+    def pull_messages(self, reply_to_message_ids: Iterable[str] | None = None, *,
+                      message_ids: Iterable[str] | None = None) -> list[Message]:
+        """`message_ids` is the older name. Without ids, all replies that have arrived."""
+        if reply_to_message_ids is not None and message_ids is not None:
+            raise ValueError("pull_messages takes reply_to_message_ids or message_ids, not both")
+        ids = message_ids if reply_to_message_ids is None else reply_to_message_ids
+        return self._pull(None if ids is None else list(dict.fromkeys(ids)))
+
+    @abc.abstractmethod
+    def _pull(self, message_ids: list[str] | None) -> list[Message]:
+        """The replies to these messages, or to all."""
 
     def _reachable_nodes(self) -> Iterable[int]:
         return range(self._size)

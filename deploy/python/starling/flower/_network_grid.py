@@ -78,11 +78,10 @@ class NetworkGrid(BaseGrid):
                 self._calls[call.request.message_id] = call
         return [call.request.message_id for call, _ in packed]
 
-    def pull_messages(self, message_ids: Iterable[str]) -> list[Message]:
-        wanted = list(dict.fromkeys(message_ids))
+    def _pull(self, message_ids: list[str] | None) -> list[Message]:
         with self._changed:
             self._receive(0)
-            return self._take(wanted)
+            return self._take(list(self._calls) if message_ids is None else message_ids)
 
     def send_and_receive(self, messages: Iterable[Message], *,
                          timeout: float | None = None) -> list[Message]:

@@ -107,9 +107,10 @@ class RecordingGrid(BaseGrid):
         self._replies[request.message_id] = Message(content, reply_to=copy)
         return request.message_id
 
-    def pull_messages(self, message_ids: Iterable[str]) -> list[Message]:
+    def _pull(self, message_ids: list[str] | None) -> list[Message]:
         self._check_running()
-        return [self._replies.pop(key) for key in message_ids if key in self._replies]
+        wanted = list(self._replies) if message_ids is None else message_ids
+        return [self._replies.pop(key) for key in wanted if key in self._replies]
 
     def send_and_receive(self, messages: Iterable[Message], *,
                          timeout: float | None = None) -> list[Message]:
