@@ -28,12 +28,14 @@ for document in "${documents[@]}"; do
 done
 [ -n "$script" ] || { echo "no document has commands after <!-- run: $name -->" && exit 1; }
 
+declare -A python_of_release=([12]=3.11 [13]=3.13)
 # download PACKAGE…: from PyPI into a new OUTSIDE, where the pip of the bare Debian finds them.
 download() {
   OUTSIDE=$build/bare/$name-files
   rm -rf "$OUTSIDE"
   "$source/deploy/environment.sh" "$source/deploy/python/wheel_tools.txt" >/dev/null
-  "$source/build/environments/wheel_tools/bin/pip" download --quiet --dest "$OUTSIDE" "$@"
+  "$source/build/environments/wheel_tools/bin/pip" download --quiet --dest "$OUTSIDE" \
+    --only-binary :all: --python-version "${python_of_release[$release]}" "$@"
 }
 with_source='tar --directory /outside --exclude ./build --exclude ./runs --exclude ./.git \
   --create . | tar --extract'
