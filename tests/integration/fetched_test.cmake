@@ -14,8 +14,8 @@ same_settings(CMAKE_BUILD_TYPE CMAKE_CXX_COMPILER CMAKE_C_COMPILER STARLING_SANI
 run(${CMAKE_COMMAND} -S "${CMAKE_CURRENT_LIST_DIR}/fetching" -B "${folder}/build" -G Ninja
   ${settings})
 foreach(option STARLING_PROGRAM STARLING_TESTS STARLING_EXAMPLES STARLING_INSTALL)
-  file(STRINGS "${folder}/build/CMakeCache.txt" off REGEX "^${option}:BOOL=OFF$")
-  if(NOT off)
+  file(STRINGS "${folder}/build/CMakeCache.txt" disabled REGEX "^${option}:BOOL=OFF$")
+  if(NOT disabled)
     fail("${option} is on in a project that includes this one")
   endif()
 endforeach()
