@@ -131,7 +131,7 @@ def train(model: Model, optimizer: Callable[[list[Any]], Any],
         scheduler: Makes a learning rate scheduler for an optimizer. It advances with each step.
 
     Raises:
-        RuntimeError: No swarm with `split.parts` has started the script.
+        RuntimeError: No swarm with `split.parts` has started the script, or PyTorch is before 2.0.
         TypeError: An argument is not of its kind.
     """
     if not isinstance(model, Model):
@@ -145,4 +145,6 @@ def train(model: Model, optimizer: Callable[[list[Any]], Any],
         raise RuntimeError("starling.split.train needs a swarm file with split.parts of 2 or more: "
                            "starling run SWARM.yaml --script SCRIPT.py")
     stage = importlib.import_module("starling._script.stage")
+    # Before 2.0, PyTorch reads an optimizer's state only in the way that can run a file's code.
+    versions.require("torch", "2.0", "a split model")
     stage.Stage(place, model, optimizer, scheduler, data).serve()

@@ -12,10 +12,15 @@ def _release(version: str) -> list[int]:
     return [int(one) for one in re.findall(r"\d+", version)[:2]]
 
 
+def require(name: str, oldest: str, purpose: str) -> None:
+    """If the script has imported it."""
+    found = getattr(sys.modules.get(name), "__version__", oldest)
+    if _release(found) < _release(oldest):
+        raise RuntimeError(f"{name} {found} is too old for {purpose} (accepted: from {oldest}); "
+                           f"upgrade it for {sys.executable}")
+
+
 def require_supported(*packages: str) -> None:
     """Of those that the script has imported."""
     for name in packages:
-        found = getattr(sys.modules.get(name), "__version__", OLDEST[name])
-        if _release(found) < _release(OLDEST[name]):
-            raise RuntimeError(f"{name} {found} is too old for Starling (accepted: from "
-                               f"{OLDEST[name]}); upgrade it for {sys.executable}")
+        require(name, OLDEST[name], "Starling")
