@@ -218,7 +218,10 @@ void add_steward_commands(CLI::App& group) {
                 one == &deny ? "For the record, and what the researcher is told" : "For the record",
                 "TEXT");
     one->option("--steward", &arguments::steward,
-                "Who decides. Default: this account, unless the site has stewards", "NAME");
+                one == &reconcile
+                    ? "Who decides. Default: this account, as the restored stewards may have left"
+                    : "Who decides. Default: this account, unless the site has stewards",
+                "NAME");
   }
   erase.option("RUN", &arguments::runs, "A run's id, or its first digits")->required(false);
   erase.option("--project", &arguments::project, "All runs of this project", "NAME");
