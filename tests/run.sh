@@ -134,6 +134,8 @@ install_missing "${packages[@]}"
 command -v npm >/dev/null || install_missing npm
 export LSAN_OPTIONS=suppressions=$PWD/tests/sanitizers/leaks.txt:print_suppressions=0
 export TSAN_OPTIONS=suppressions=$PWD/tests/sanitizers/races.txt UBSAN_OPTIONS=print_stacktrace=1
+# Hugging Face's client raises OverflowError on a timeout of more than 24 days.
+[ "${HF_HUB_ETAG_TIMEOUT:-0}" -le 86400 ] || export HF_HUB_ETAG_TIMEOUT=86400
 for preset in "${presets[@]}"; do
   if [ "$preset" = tidy ]; then
     say "checking the format"
