@@ -78,6 +78,8 @@ void worker_pool::work() {
       ready_.push_back(std::move(actor));
     } else if (stopped_) {
       return;
+    } else if (timers_.empty()) {
+      changed_.wait(lock);  // some builds of libstdc++ overflow on max(), and return at once
     } else {
       changed_.wait_until(lock, due);
     }
