@@ -3,6 +3,7 @@
 
 #include "deploy/embedding/session_driver.hpp"
 #include "messages/threads/thread_driver.hpp"
+#include "messages/threads/wait_limit.hpp"
 
 namespace starling {
 
@@ -48,7 +49,7 @@ run_result running_swarm::wait() {
 }
 
 bool running_swarm::wait_for(std::chrono::milliseconds limit) const {
-  return run_->result.wait_for(limit) == std::future_status::ready;
+  return run_->result.wait_for(messages::wait_limit(limit)) == std::future_status::ready;
 }
 
 void running_swarm::stop() {

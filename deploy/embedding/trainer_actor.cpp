@@ -10,6 +10,7 @@
 #include "actors/core/spawn/error_text_actor.hpp"
 #include "actors/core/spawn/spawn_actor.hpp"
 #include "deploy/embedding/swarm_actor.hpp"
+#include "messages/threads/wait_limit.hpp"
 
 namespace starling::deploy {
 
@@ -32,9 +33,6 @@ namespace {
 using deploy::trainer_call;
 using trainer_link_handle = caf::typed_actor<caf::reacts_to<trainer_call>>;
 
-/// CAF adds a timeout to its clock without a check for overflow.
-constexpr std::chrono::milliseconds trainer_timeout_max = std::chrono::years(100);
-
 /// Sends a node's requests one at a time, and monitors the trainer. It lives in the trainer's actor
 /// system, because a trainer may keep a response promise for longer than the swarm's system exists.
 class trainer_link : public trainer_link_handle::base {
@@ -44,7 +42,7 @@ class trainer_link : public trainer_link_handle::base {
       : trainer_link_handle::base(config),
         trainer_(std::move(trainer)),
         node_(node),
-        timeout_(std::min(timeout, trainer_timeout_max)) {}
+        timeout_(messages::wait_limit(timeout)) {}
 
   behavior_type make_behavior() override {
     monitor(trainer_);

@@ -1,6 +1,5 @@
 #include "deploy/library/calls/network_driver.hpp"
 
-#include <algorithm>
 #include <condition_variable>
 #include <map>
 #include <mutex>
@@ -15,6 +14,7 @@
 #include "deploy/library/calls/network_settings.hpp"
 #include "deploy/library/start_exchange_driver.hpp"
 #include "deploy/library/whole_run.hpp"
+#include "messages/threads/wait_limit.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
 
 namespace starling {
@@ -91,8 +91,7 @@ class network::state {
 
   template <class Condition>
   bool wait(std::unique_lock<std::mutex>& lock, timeout limit, Condition condition) {
-    constexpr timeout for_ever = std::chrono::hours(24 * 365 * 100);  // more would overflow
-    return changed_.wait_for(lock, std::min(limit, for_ever), condition);
+    return changed_.wait_for(lock, messages::wait_limit(limit), condition);
   }
 
   [[nodiscard]] bool idle() const { return ended && (handling_ == 0 || has_lost_requests_); }

@@ -113,8 +113,10 @@ TEST_CASE("a pause holds the rounds and their clock, and changes no result") {
     started.set_value(&swarm);
     paused.get_future().wait();
     CHECK_FALSE(swarm.wait_for(100ms));
+    CHECK_FALSE(swarm.wait_for(std::chrono::milliseconds::min()));
     CHECK(swarm.model().round == 2);
     swarm.resume();
+    CHECK(swarm.wait_for(std::chrono::milliseconds::max()));
     const auto result = swarm.wait();
     CHECK(result.model_hash == expected.model_hash);
     CHECK(result.trace_hash == expected.trace_hash);
