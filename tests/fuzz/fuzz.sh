@@ -8,6 +8,7 @@ shift 2
 name=$(basename "$program" _fuzz)
 cd "$(dirname "$program")"
 mkdir -p "found/$name"
+# libFuzzer's own status for an abort is 77, which CTest would count as skipped.
 exec "$program" -seed="${STARLING_FUZZ_SEED:-1}" -max_total_time="${STARLING_FUZZ_SECONDS:-20}" \
   -max_len=4096 -timeout=25 -rss_limit_mb=2048 -verbosity=0 -print_final_stats=1 \
-  -artifact_prefix="$PWD/$name-" "$@" "found/$name" "$seeds"
+  -error_exitcode=1 -artifact_prefix="$PWD/$name-" "$@" "found/$name" "$seeds"

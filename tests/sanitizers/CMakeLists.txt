@@ -1,6 +1,7 @@
 # What the groups asan, tsan and fuzz run besides unit tests and fuzz targets.
 # Never built: it tells clang-tidy and editors how the sources are compiled.
-add_library(planted_sources OBJECT EXCLUDE_FROM_ALL planted.cpp planted_fuzz.cpp)
+add_library(planted_sources OBJECT EXCLUDE_FROM_ALL
+  planted.cpp planted_fuzz.cpp planted_law_fuzz.cpp)
 target_link_libraries(planted_sources PRIVATE starling_build starling::actors)
 if(NOT STARLING_SANITIZE OR NOT TARGET starling)
   return()
@@ -25,13 +26,18 @@ else()
   starling_planted_fault(asan "an overflow" "signed integer overflow" planted overflow)
 endif()
 if(STARLING_FUZZ)
-  add_executable(planted_fuzz EXCLUDE_FROM_ALL planted_fuzz.cpp)
-  target_link_libraries(planted_fuzz PRIVATE starling_build starling::messages)
-  target_link_options(planted_fuzz PRIVATE -fsanitize=fuzzer)
-  add_dependencies(fuzz_targets planted_fuzz)
+  foreach(program IN ITEMS planted_fuzz planted_law_fuzz)
+    add_executable(${program} EXCLUDE_FROM_ALL ${program}.cpp)
+    target_link_libraries(${program} PRIVATE starling_build starling::messages)
+    target_link_options(${program} PRIVATE -fsanitize=fuzzer)
+    add_dependencies(fuzz_targets ${program})
+  endforeach()
   set(fuzz ${PROJECT_SOURCE_DIR}/tests/fuzz)
   starling_planted_fault(fuzz "a read past the input" "heap-buffer-overflow"
     ${fuzz}/fuzz.sh $<TARGET_FILE:planted_fuzz> ${fuzz}/seeds/letter -max_total_time=300)
+  starling_planted_fault(fuzz "a broken law" "deadly signal.*status 1\n"
+    sh -c [["$0" "$@" || echo "status $?"]]
+    ${fuzz}/fuzz.sh $<TARGET_FILE:planted_law_fuzz> ${fuzz}/seeds/letter)
 endif()
 
 # starling_sanitized(NAME SCRIPT [CASE…]): the program's processes under the sanitizer.
