@@ -137,7 +137,10 @@ class Membership(unittest.TestCase):
         self.fleet.kill("c")
         for name in ("b", "c"):
             self.hears("a", f"host {name}: dead")
-        self.fleet.start("b", "c")
+        # Together they are a majority, whose rounds a would follow before it has seen them.
+        self.fleet.start("b")
+        self.hears("a", "host b: alive")
+        self.fleet.start("c")
         self.all_succeed()
         lines = self.fleet.log("a").split("\n")
         dead = max(lines.index(f"host {name}: dead") for name in ("b", "c"))
