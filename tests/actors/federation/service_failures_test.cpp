@@ -1,5 +1,7 @@
 #include <doctest/doctest.h>
 
+#include <atomic>
+
 #include "actors/federation/hub/hub_actor.hpp"
 #include "actors/federation/links/link_identity_driver.hpp"
 #include "messages/assertion.hpp"
