@@ -335,6 +335,31 @@ TEST_CASE("healing: a host without a model takes another's only as far as nodes 
   }
 }
 
+TEST_CASE("healing: guests and observers do not raise the number of reports that a host needs") {
+  // The hosts' models differ. Of all seven nodes, f would be 3 for a rule without one, and 2 for
+  // the ratio: the sites could never give 2 f + 1 reports.
+  const std::string mesh = "topology.kind=mesh; rounds.max=4; swarm.nodes=7; ";
+  const auto without_f = written_scenario(
+      mesh + "aggregation.rule=centered_clipping; rounds.quorum=0.6; faults.slow=1",
+      {1, 1, 1, 1, 3});
+  const auto with_ratio = written_scenario(
+      mesh + "aggregation.rule=median; aggregation.byzantine_ratio=0.34; rounds.quorum=0.7; " +
+          "faults.absences=[{node: 0, from: 2, until: 5}]",
+      {1, 2, 4});
+  std::vector swarms{without_f, with_ratio, without_f};
+  swarms[0].options.hosts.list.back() = {"e", "", 3, "invited by a"};
+  swarms[1].options.hosts.list.back() = {"c", "", 4, "invited by a"};
+  swarms[2].options.hosts.list.back().role = host_role::observer;
+  for (std::size_t i = 0; i < swarms.size(); ++i) {
+    CAPTURE(i);
+    const auto results = actors::run_scenario(swarms[i]).results;
+    for (const auto& one : results) CHECK_MESSAGE(one.succeeded(), one.detail);
+    CHECK(std::ranges::any_of(results, [](const auto& one) {
+      return has_warning_about(one, "has taken the final model");
+    }));
+  }
+}
+
 TEST_CASE("healing: a host warns if it takes the model of a host that one node may corrupt") {
   auto drawn = written_scenario(
       "topology.kind=mesh; aggregation.byzantine=1; rounds.max=4; swarm.nodes=4; "

@@ -42,6 +42,16 @@ bool lacks_honest_witness(const plan& run, std::vector<host_statement> reports,
   return total_weight(reports) <= liars;
 }
 
+/// How many nodes must have reported before a host takes such a model. An f that is a share of the
+/// nodes is here a share of the sites' nodes, since no other report counts.
+std::size_t reports_needed(const plan& run) {
+  const messages::round_number last{run.options.rounds.max};
+  std::size_t nodes = 0;
+  for (const auto& host : run.options.hosts.list) nodes += host.is_site() ? host.nodes : 0;
+  const auto among_sites = run.live.rules->at(last)->claims_doubted(nodes);
+  return 2 * std::min(run.liars_tolerated(last), among_sites) + 1;
+}
+
 /// Whether a host that is still to sign reaches one whose report has not come here. It may wait for
 /// that report for as long as this host would wait for its signature.
 bool may_others_await_reports(const host_table& hosts) {
@@ -389,7 +399,7 @@ bool run_agreement::takes_unvouched_model() const {
 /// Why this host rejects a model that Byzantine nodes may have made; empty if it does not.
 std::string run_agreement::objection_to(const messages::tensor& model) const {
   const auto reported = total_weight(candidates());
-  const auto needed = 2 * plan_->liars_tolerated({plan_->options.rounds.max}) + 1;
+  const auto needed = reports_needed(*plan_);
   if (reported < needed) {
     return "to take another's model despite aggregation.byzantine, this host needs reports from "
            "hosts with " +
