@@ -50,6 +50,9 @@ class forwarding_model : public model, public predictor {
     if (answers_ == nullptr) return {};
     return answers_->probabilities(parameters, examples);
   }
+  [[nodiscard]] std::size_t targets_per_example() const override {
+    return answers_ == nullptr ? 1 : answers_->targets_per_example();
+  }
 
  protected:
   /// `add_clipped` is not forwarded, since that would bypass a derived class's `gradient`.

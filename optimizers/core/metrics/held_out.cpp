@@ -140,21 +140,22 @@ std::shared_ptr<const held_out_figures> look_into(
     measure_errors(truth, said, double{scaled.factor}, *out);
   }
   std::size_t from = 0;
-  const auto loss_of = [&](std::size_t first, std::size_t count) {
-    if (count == 0) return 0.0;
-    const auto inputs = std::span(test->inputs).subspan(first * test->features);
-    return learned
-        .evaluate(parameters.values(),
-                  {inputs.first(count * test->features), truth.subspan(first, count)})
-        .loss;
-  };
   for (const auto& one : members) {
     if (one.train + one.test == 0) continue;  // it is in another process
     const std::size_t count = std::min(one.test, n - from);
-    out->members.push_back(judge_member(one.name, truth.subspan(from, count),
-                                        std::span(said).subspan(from, count), test->classes > 0,
-                                        double{scaled.factor}));
-    out->members.back().loss = loss_of(from, count);
+    auto member =
+        judge_member(one.name, truth.subspan(from, count), std::span(said).subspan(from, count),
+                     test->classes > 0, double{scaled.factor});
+    if (count > 0) {
+      const auto scored = learned.evaluate(parameters.values(), examples.slice(from, count));
+      member.loss = scored.loss;
+      if (const auto tokens = sayer->targets_per_example(); tokens > 1 && test->classes > 0) {
+        member.examples = count * tokens;
+        member.right = static_cast<std::uint64_t>(
+            std::llround(scored.accuracy * static_cast<double>(member.examples)));
+      }
+    }
+    out->members.push_back(std::move(member));
     from += count;
   }
   return out;

@@ -21,6 +21,9 @@ class predictor {
                                                          const batch& /*examples*/) const {
     return {};
   }
+  /// How many targets of one example `model::evaluate` scores: for a model of text, each token.
+  /// `predict` gives only the last.
+  [[nodiscard]] virtual std::size_t targets_per_example() const { return 1; }
 };
 
 }  // namespace starling::optimizers
