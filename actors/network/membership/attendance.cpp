@@ -256,7 +256,8 @@ void attendance::pass_over_waiting(time_point now, notices& out) {
 attendance::notices attendance::proposed(std::size_t host, round_number round, time_point now) {
   notices out;
   const auto& p = peers_[host];
-  if (p.gone && p.connected && round > p.returned) welcome(host, out);
+  const bool is_leaving = p.stopped || p.left;  // its last update may follow its goodbye
+  if (p.gone && p.connected && !is_leaving && round > p.returned) welcome(host, out);
   judge(now, out);
   return out;
 }
@@ -323,8 +324,9 @@ void attendance::judge(time_point now, notices& out) {
   pass_over_waiting(now, out);
   // A host that has just begun is still connecting, which is no news.
   const bool is_connecting =
-      options_.rule.needs_majority() &&
-      std::ranges::any_of(peers_, [](const peer& p) { return p.gone_at.has_value(); });
+      options_.rule.needs_majority() && std::ranges::any_of(peers_, [](const peer& p) {
+        return p.gone_at.has_value() || (p.connected && !p.heard && !p.took_part);
+      });
   if (!is_connecting && !std::exchange(has_announced_, true)) {
     // That they are gone is said with it.
     std::erase_if(out, [this](const notice& one) {

@@ -26,8 +26,8 @@ actors::host_lists lists_of_letters(std::initializer_list<std::string_view> all)
   return lists;
 }
 
-/// Host a of list 1, connected with all others.
-actors::attendance running_first_list(std::string_view letters) {
+/// Those of host a.
+actors::attendance_options options_of_first_list(std::string_view letters) {
   actors::attendance_options o{
       .hosts = {}, .nodes = {}, .speaks_with = {}, .above = {}, .return_within = 24h};
   for (const char name : letters) {
@@ -38,7 +38,12 @@ actors::attendance running_first_list(std::string_view letters) {
   o.rule.majorities =
       actors::majorities_of(swarm_of_letters(letters), lists_of_letters({letters}), 1);
   o.list = 1;
-  actors::attendance one(o);
+  return o;
+}
+
+/// Host a of list 1, connected with all others.
+actors::attendance running_first_list(std::string_view letters) {
+  actors::attendance one(options_of_first_list(letters));
   for (std::size_t i = 1; i < letters.size(); ++i) {
     one.connected(i, {});
     one.heard(i, {messages::host_phase::running, false, {1}}, {});
@@ -68,6 +73,28 @@ TEST_CASE("a majority of the listed hosts is needed, whether the others have cra
     host.heard(2, {messages::host_phase::ready, false, {}}, {});
     CHECK_FALSE(host.held());
   }
+}
+
+TEST_CASE("a host whose last update follows its goodbye is not back") {
+  for (const bool stops : {false, true}) {
+    auto host = running_first_list("abcd");
+    host.reported(3, actors::host_report{.stopping = stops}, {});
+    host.heard(3, {messages::host_phase::leaving, false, {1}}, {});
+    CHECK(host.proposed(3, {2}, {}).empty());
+    CHECK(host.gone(3));
+    CHECK(host.lost(3, {}).empty());
+  }
+}
+
+TEST_CASE("a host that joins a run does not miss those whose first status is on its way") {
+  actors::attendance host(options_of_first_list("abcd"));
+  for (const std::size_t other : {1U, 2U, 3U}) host.connected(other, {});
+  host.heard(1, {messages::host_phase::running, false, {5}}, {});
+  CHECK(host.begin({}).empty());
+  CHECK(host.held());
+  CHECK(host.own_report().awaited.empty());
+  host.lost(2, {});
+  CHECK(host.lost(3, {}).back().cause == run_cause::hosts_missing);
 }
 
 TEST_CASE("a new list takes effect once a majority has stored it") {
