@@ -159,7 +159,7 @@ class Runs(consortium.Consortium):
         self.kill("hub")
         self.configure("west", {"path": "lost.csv"})
         self.assertRegex(self.call("site", "check", "west", status=1),
-                         "(?s)start the hub.*lost.csv cannot be read")
+                         "(?s)start the hub.*lost.csv cannot be read.*decisions +FAILED +not comp")
 
     def test_other_words_for_the_classes_and_rows_without_a_label_are_in_the_result(self):
         self.found()

@@ -57,7 +57,7 @@ site_finding connection_finding(const member& self, const std::exception& error)
                                             self.url + ", or set https_proxy"};
 }
 
-/// Returns whether it answers.
+/// Returns whether it answers this site.
 bool check_hub(const member& self, check_list& list) {
   std::int64_t offset = 0;
   try {
@@ -72,16 +72,16 @@ bool check_hub(const member& self, check_list& list) {
   list.findings.push_back(
       {"clock", std::to_string(offset) + " s from the hub's",
        std::abs(offset) < 30 ? "" : "synchronise both clocks, for example with NTP"});
-  list.add("membership", "ask the federation's authority to admit this site, or for a new ticket",
-           [&] {
-             const auto members =
-                 roster::read(hub_client(self).ask("GET", "sites").at("roster"), self.authority);
-             return self.name + " is in roster " + std::to_string(members.version);
-           });
-  return true;
+  return list.add(
+      "membership", "ask the federation's authority to admit this site, or for a new ticket", [&] {
+        const auto members =
+            roster::read(hub_client(self).ask("GET", "sites").at("roster"), self.authority);
+        return self.name + " is in roster " + std::to_string(members.version);
+      });
 }
 
-void check_record(const member& self, const json& signed_head, check_list& list) {
+/// `signed_head`: none if the hub does not answer, and null if it has none.
+void check_record(const member& self, const std::optional<json>& signed_head, check_list& list) {
   site_record record(self);
   const bool is_intact =
       list.add("record", "restore the folder `record`, or move it away to begin a new one", [&] {
@@ -92,11 +92,17 @@ void check_record(const member& self, const json& signed_head, check_list& list)
         return found;
       });
   if (!is_intact) return;
+  if (!signed_head && !record.decisions().has_gap) {
+    return list.findings.push_back({"decisions", "not compared, because the hub could not be asked",
+                                    "check again when the hub answers this site"});
+  }
   list.add("decisions",
-           "restore a newer backup, or serve the site and then run `starling site reconcile`", [&] {
-             require(!record.decisions().has_gap && record.gap_entry(signed_head).is_null(),
+           "restore a newer backup; or let the site connect, repeat your changes since the backup, "
+           "and run `starling site reconcile`",
+           [&] {
+             require(!record.decisions().has_gap && record.gap_entry(*signed_head).is_null(),
                      "the record lacks some that this site has signed, as after a restore");
-             return signed_head.is_null()
+             return signed_head->is_null()
                         ? "not compared, because the hub has no head of the record"
                         : "the record has all that the hub knows of";
            });
@@ -260,7 +266,8 @@ void check_variables(const std::string& name, const site_dataset& data,
 
 std::vector<site_finding> check_site(const member& self, const std::string& study) {
   check_list list;
-  const auto signed_head = check_hub(self, list) ? record_head_at_hub(self) : json();
+  std::optional<json> signed_head;
+  if (check_hub(self, list)) signed_head.emplace(record_head_at_hub(self));
   site_file file;
   list.add("policy", "edit " + (self.folder / "site.yaml").string(), [&] {
     file = read_site_file(self);
