@@ -18,6 +18,12 @@ namespace deploy {
 
 namespace {
 
+void follow_event(const run_event& event) {
+  if (event.what == run_event::kind::working) work_has_begun();
+  if (event.what == run_event::kind::ended || event.text.empty()) return;
+  log_line(event.what == run_event::kind::warning ? "warning: " + event.text : event.text);
+}
+
 void apply_host_flags(const run_arguments& a, training& run) {
   run.as_host(a.host->name, *a.host).stop_when(asked_to_end());
   if (a.report) run.report(*a.report);
@@ -25,9 +31,7 @@ void apply_host_flags(const run_arguments& a, training& run) {
   if (a.resume) run.resume(*a.resume);
   if (a.start_from) run.start_from(*a.start_from);
   if (a.threads > 0) run.threads(a.threads);
-  run.on_event([](const run_event& event) {
-    if (event.what == run_event::kind::working) work_has_begun();
-  });
+  run.on_event(follow_event);
   run.on_round([host = a.host->name, rounds = run.options().rounds.max,
                 due = std::chrono::steady_clock::time_point()](const round_report& closed) mutable {
     set_log_context(closed.run_id, host, closed.round);

@@ -156,6 +156,10 @@ class Guides(Installed):
         said = hosts.stdout.read()
         self.assertEqual(hosts.wait(), 0, said)
 
+        # The hosts have checkpoints now, and each logs what becomes of its own.
+        said = self.start("bash", "-ec", train).stdout.read()
+        self.assertGreaterEqual(len(re.findall(r"(?m)^.*/checkpoint\b", said)), 3, said)
+
     def test_a_program_with_its_own_command_line_is_a_host(self):
         code, = (block for block in guide_blocks("own-program.md", "cpp") if "as_host" in block)
         (self.folder / "main.cpp").write_text(HOST_PROGRAM % code, encoding="utf-8")
