@@ -59,6 +59,8 @@ class airtime_scheduler {
     free_ = start + sending + listening;
     return start;
   }
+  /// Leaves the channel unused for `length`, after the turns that are reserved.
+  void pause(radio_time now, radio_time length) { free_ = std::max(now, free_) + length; }
 
  private:
   double duty_;

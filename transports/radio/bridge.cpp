@@ -7,7 +7,8 @@ namespace starling::transports {
 bridge::bridge(parts given)
     : parts_(std::move(given)),
       poller_(parts_.link->options().ts004),
-      agent_ledger_(parts_.channel->duty()) {}
+      agent_ledger_(parts_.channel->duty()),
+      random_(parts_.modem->address(parts_.station).value) {}
 
 void bridge::ask(std::span<const std::byte> block, radio_time now,
                  std::deque<radio_packet> broadcast) {
@@ -59,6 +60,17 @@ bool bridge::uses_network_server() const {
   return parts_.link->options().network_server != starling::link::network_server::none;
 }
 
+/// With the packets of another gateway, which reacts to collisions as this one does.
+bool bridge::may_collide() const {
+  return parts_.link->options().kind == starling::link::radio_class::lora &&
+         !parts_.modem->is_emulated() && !uses_network_server();
+}
+
+/// Beside a busy gateway half of the polls fail. If each doubled the wait, a round could stall.
+unsigned bridge::polls_per_back_off() const {
+  return may_collide() ? 3 : 1;
+}
+
 /// The agent's budget is waited for before the channel is: others use that meanwhile.
 void bridge::reserve(radio_time now) {
   // A LoRaWAN modem cannot send a burst: receive windows follow each uplink.
@@ -82,6 +94,9 @@ void bridge::reserve(radio_time now) {
   // A modem that is late would send the next turn into this one's answers.
   const bool shares_modem = parts_.modem->stations() > 1 && !parts_.modem->is_emulated();
   const auto delay = shares_modem && turn_->answers > 0 ? round_trip_.timeout() : radio_time();
+  // Two gateways whose packets have collided would otherwise repeat them at the same time.
+  if (unanswered_ > 0 && may_collide())
+    parts_.channel->pause(now, std::chrono::floor<radio_time>(listening_ * random_.uniform()));
   due_ = parts_.channel->reserve(now, sending, listening_ + delay);
   if (turn_->answers > 0) agent_ledger_.spend(answers, *due_ + sending + listening_);
   phase_ = phase::transmits;
@@ -190,7 +205,9 @@ void bridge::back_off(radio_time now) {
   ++polls_without_answer_;
   parts_.link->unanswered();
   pending_.backing_off = true;
-  pending_.deadline = now + listening_ * ((1 << std::min(unanswered_++, doublings_max)) - 1);
+  const auto windows = (1 << std::min(back_offs(), doublings_max)) - 1;
+  const bool gives_up = ++unanswered_ % polls_per_back_off() == 0;
+  pending_.deadline = gives_up ? now + listening_ * windows : now;
   if (silent() && now - heard_at_ >= reassembly_timeout && poller_.drop_answer())
     ++counts_.answers_timed_out;
 }

@@ -3,6 +3,7 @@
 #include <deque>
 #include <functional>
 
+#include "messages/types/random.hpp"
 #include "transports/framing/poller.hpp"
 #include "transports/radio/airtime_scheduler.hpp"
 #include "transports/radio/modem.hpp"
@@ -69,7 +70,9 @@ class bridge {
   void settle_addressing(bool takes_addresses);
 
   /// Polls have long had no answer; they go on, ever more rarely.
-  [[nodiscard]] bool silent() const { return unanswered_ >= 8; }
+  [[nodiscard]] bool silent() const { return back_offs() >= 8; }
+  /// How often it has given up and waited since the last answer.
+  [[nodiscard]] unsigned back_offs() const { return unanswered_ / polls_per_back_off(); }
   [[nodiscard]] const bridge_counts& counts() const { return counts_; }
   /// Whether it waits for its agent's duty cycle, or the last poll had no answer.
   [[nodiscard]] bool is_delayed() const { return unanswered_ > 0 || awaits_budget_; }
@@ -89,6 +92,8 @@ class bridge {
   };
 
   [[nodiscard]] bool uses_network_server() const;
+  [[nodiscard]] bool may_collide() const;
+  [[nodiscard]] unsigned polls_per_back_off() const;
   void reserve(radio_time now);
   void transmit(radio_time now);
   void await_answers(radio_time window_end);
@@ -112,6 +117,7 @@ class bridge {
   unsigned unanswered_ = 0;
   pending_poll pending_;
   round_trip round_trip_;
+  messages::random_source random_;  ///< Seeded with the address, so that gateways differ.
   int downlinks_since_poll_ = 0;
   bridge_counts counts_;
 };

@@ -61,17 +61,35 @@ void radio_channel::step(messages::duration now, std::vector<board_report>& out)
 
 void radio_channel::step_board(board& one, radio_time now, std::vector<board_report>& out) {
   const bool was_silent = one.link.silent();
+  const bool seemed_down = seems_down(one);
   std::optional<agent_update> update;
   if (const auto answer = one.link.step(now)) {
     update = one.dialogue.hear(*answer);
     if (const auto can = one.dialogue.takes_addresses()) one.link.settle_addressing(*can);
     go_on(one, now);
   }
+  if ((was_silent || seemed_down) && one.link.back_offs() == 0) {
+    for (auto& other : boards_) {
+      // One that is silent after a shorter outage had been gone before it.
+      if (was_silent || !other.link.silent()) {
+        other.link.end_back_off(now);
+      } else {
+        other.link.poll_now(now);
+      }
+    }
+  }
   if (!update && !one.dialogue.failure() && was_silent == one.link.silent()) return;
   out.push_back(report_of(one));
   out.back().update = std::move(update);
-  if (!was_silent || one.link.silent()) return;
-  for (auto& other : boards_) other.link.end_back_off(now);  // the channel may have been down
+}
+
+/// This board has not answered for a while, and neither does any other that is polled.
+bool radio_channel::seems_down(const board& one) const {
+  constexpr unsigned back_offs_min = 3;
+  return one.link.back_offs() >= back_offs_min &&
+         std::ranges::all_of(boards_, [](const board& other) {
+           return !other.link.next_deadline() || other.link.is_delayed();
+         });
 }
 
 void radio_channel::go_on(board& one, radio_time now) {

@@ -68,6 +68,7 @@ class radio_channel {
   [[nodiscard]] static board_report report_of(const board& one);
   [[nodiscard]] radio_time on_radio_clock(messages::duration now) const;
   void step_board(board& one, radio_time now, std::vector<board_report>& out);
+  [[nodiscard]] bool seems_down(const board& one) const;
   void go_on(board& one, radio_time now);
   void ask(board& one, radio_time now);
   void stream_samples(board& one) const;

@@ -20,6 +20,8 @@ GUIDE = (ROOT / "docs/guides/radio.md").read_text("utf-8")
 AX25_HEAD = (bytes(2 * letter for letter in b"TEST  ") + b"\xe0"
              + bytes(2 * letter for letter in b"N0CALL") + b"\xe1\x03\xf0")
 TEXT = b"a\xc0b\xdbc\xdb\xdcd\xdd\xc0\xc0e"
+# The guide advises twice the time of a round, which beside another swarm is up to two minutes.
+DEADLINE_SECONDS = 240
 
 
 class Kiss(LibraryCase):
@@ -88,8 +90,9 @@ class Kiss(LibraryCase):
         process = self.enterContext(subprocess.Popen(
             ["starling", "run", "radio.yaml", "--json", "result.json", f"--set=rounds.max={rounds}",
              "--set=model.layers=[2, 64, 2]", "--set=checkpoint.path=saved",
-             "--set=checkpoint.every=1", *options], cwd=examples, env=self.environment, text=True,
-            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE))
+             f"--set=rounds.deadline={DEADLINE_SECONDS}s", "--set=checkpoint.every=1", *options],
+            cwd=examples, env=self.environment, text=True, stdout=subprocess.DEVNULL,
+            stderr=subprocess.PIPE))
         self.addCleanup(process.kill)
         return process
 
@@ -128,7 +131,7 @@ class Kiss(LibraryCase):
         before = [len(sum(board.boots, [])) for board in boards]
         gateway = self.gateway(ours, 7, "--resume", "saved")
         self.await_round(gateway, 5)
-        channel.dead_until = time.monotonic() + 60
+        channel.dead_until = time.monotonic() + DEADLINE_SECONDS / 2  # as long as a node waits
         self.await_round(gateway, 6)
         self.assertGreater(time.monotonic(), channel.dead_until)
         result = self.result_of(gateway, ours)
