@@ -49,8 +49,7 @@ std::string swarm_model_warning(const plan& run) {
   const auto& hosts = run.options.hosts;
   const messages::round_number last{run.options.rounds.max};
   if (hosts.list.empty() || !hosts.agree_on_model || has_one_model(run)) return {};
-  std::size_t nodes = 0;
-  for (const auto& host : hosts.list) nodes += host.is_site() ? host.nodes : 0;
+  const auto nodes = nodes_of_sites(run.options);
   const auto f = run.live.rules->at(last)->byzantine(nodes);
   if (run.liars_tolerated(last) == 0 || nodes > 2 * f) return {};
   return "the hosts will agree on no model: it needs the models of " + std::to_string(2 * f + 1) +
@@ -127,6 +126,12 @@ void choose_defence(plan& run) {
   }
   how.before = {before::arc};
   how.rule = rule::covariance_filter{f};
+}
+
+std::size_t nodes_of_sites(const swarm_options& options) {
+  std::size_t nodes = 0;
+  for (const auto& host : options.hosts.list) nodes += host.is_site() ? host.nodes : 0;
+  return nodes;
 }
 
 std::vector<std::string> defence_warnings(const plan& run) {

@@ -13,6 +13,9 @@ namespace starling::actors {
 ///         than 2 f + 1 updates.
 void choose_defence(plan& run);
 
+/// The nodes whose models and reports count when hosts agree: none of a guest or an observer.
+std::size_t nodes_of_sites(const swarm_options& options);
+
 /// One sentence for each rule of the run that cannot keep the bound that its settings suggest.
 std::vector<std::string> defence_warnings(const plan& run);
 

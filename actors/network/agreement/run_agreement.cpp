@@ -4,6 +4,7 @@
 
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/identity/run_identity.hpp"
+#include "actors/core/jury/defence.hpp"
 #include "actors/core/reports/search_run.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/agreement_outcome.hpp"
@@ -46,9 +47,7 @@ bool lacks_honest_witness(const plan& run, std::vector<host_statement> reports,
 /// nodes is here a share of the sites' nodes, since no other report counts.
 std::size_t reports_needed(const plan& run) {
   const messages::round_number last{run.options.rounds.max};
-  std::size_t nodes = 0;
-  for (const auto& host : run.options.hosts.list) nodes += host.is_site() ? host.nodes : 0;
-  const auto among_sites = run.live.rules->at(last)->claims_doubted(nodes);
+  const auto among_sites = run.live.rules->at(last)->claims_doubted(nodes_of_sites(run.options));
   return 2 * std::min(run.liars_tolerated(last), among_sites) + 1;
 }
 

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <sstream>
 
+#include "actors/core/jury/defence.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/node_models.hpp"
 #include "actors/network/agreement/run_agreement.hpp"
@@ -112,8 +113,7 @@ bool run_agreement::combine_bundles() {
   }
   const messages::round_number round{record_.best_round > 0 ? record_.best_round : record_.rounds};
   const auto liars = plan_->liars_tolerated(round);
-  std::size_t eligible = 0;  // a ratio is of these, since no guest's or observer's model counts
-  for (std::size_t i = 0; i < hosts_.size(); ++i) eligible += hosts_.weight(i);
+  const auto eligible = nodes_of_sites(plan_->options);  // a ratio is of these
   const auto f = liars > 0 ? plan_->live.rules->at(round)->byzantine(eligible) : 0;
   if (all.size() <= 2 * f) {
     failure_ = "the swarm's model needs the models of " + std::to_string(2 * f + 1) +
