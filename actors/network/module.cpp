@@ -43,9 +43,9 @@ class connected_hosts final : public host_connections {
     const auto own = result.held_out;
     const bool tells = own && !own->members.empty() && !plan_->options.privacy.hides_test_set();
     // A host that has stopped early has figures of another model.
-    auto left = actors_.wait_for_others(!result.succeeded(), tells && result.succeeded()
-                                                                 ? to_msgpack(own->members.front())
-                                                                 : std::vector<std::uint8_t>());
+    auto told = tells && result.succeeded() ? to_msgpack(own->members.front(), unit_of(*own))
+                                            : std::vector<std::uint8_t>();
+    auto left = actors_.wait_for_others(!result.succeeded(), std::move(told));
     actors_.throw_if_failed();
     if (tells) result.held_out = with_hosts(*own, left.results, plan_->options.hosts.list);
     if (left.why.empty() || result.succeeded()) return;
