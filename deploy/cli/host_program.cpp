@@ -9,37 +9,45 @@
 #include "deploy/cli/run_command.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/program.hpp"
-#include "deploy/library/state/finished_run.hpp"
 #include "deploy/library/training.hpp"
+#include "messages/assertion.hpp"
 
 namespace starling {
 
 namespace deploy {
 
+struct host_command {
+  /// The program's own listeners stay.
+  static void apply_flags(const run_arguments& a, const host_flags& host, training& run) {
+    run.as_host(host.name, host).stop_when(asked_to_end());
+    if (a.report) run.report(*a.report);
+    if (a.metrics) run.metrics(*a.metrics);
+    if (a.resume) run.resume(*a.resume);
+    if (a.start_from) run.start_from(*a.start_from);
+    if (a.threads > 0) run.threads(a.threads);
+    auto& wishes = run.wishes_;
+    wishes.restart_if_changed = a.restart_if_changed;
+    wishes.completes_report = a.skip_finished && a.report;
+    if (!wishes.on_news) wishes.on_news = news_printer(a);
+    wishes.on_event = [own = std::move(wishes.on_event)](const run_event& event) {
+      if (event.what == run_event::kind::working) work_has_begun();
+      if (own) own(event);
+    };
+  }
+};
+
 namespace {
 
-void follow_event(const run_event& event) {
-  if (event.what == run_event::kind::working) work_has_begun();
-  if (event.what == run_event::kind::ended || event.text.empty()) return;
-  log_line(event.what == run_event::kind::warning ? "warning: " + event.text : event.text);
-}
-
-void apply_host_flags(const run_arguments& a, training& run) {
-  run.as_host(a.host->name, *a.host).stop_when(asked_to_end());
-  if (a.report) run.report(*a.report);
-  if (a.metrics) run.metrics(*a.metrics);
-  if (a.resume) run.resume(*a.resume);
-  if (a.start_from) run.start_from(*a.start_from);
-  if (a.threads > 0) run.threads(a.threads);
-  run.on_event(follow_event);
-  run.on_round([host = a.host->name, rounds = run.options().rounds.max,
-                due = std::chrono::steady_clock::time_point()](const round_report& closed) mutable {
+actors::round_callback round_logger(const run_arguments& a, const std::string& host,
+                                    std::uint64_t rounds) {
+  return [a, host, rounds,
+          due = std::chrono::steady_clock::time_point()](const round_report& closed) mutable {
     set_log_context(closed.run_id, host, closed.round);
     const auto now = std::chrono::steady_clock::now();
-    if (now < due && closed.round < rounds) return;
-    due = now + std::chrono::seconds(3);
+    if (a.quiet || (now < due && closed.round < rounds)) return;
+    due = now + std::chrono::seconds(a.progress_seconds);
     log_line("round " + std::to_string(closed.round) + '/' + std::to_string(rounds));
-  });
+  };
 }
 
 int run_embedded_host(run_arguments a, const training_maker& make) {
@@ -49,15 +57,15 @@ int run_embedded_host(run_arguments a, const training_maker& make) {
   if (!file) return refuse(file.error());
   if (a.exit_zero_on_stop) count_stop_as_success();
   heed_end_signals();
-  a.host->expects_restart = expects_restart;
+  STARLING_ASSERT(a.host.has_value(), "the command of a host has no host");
+  auto& host = *a.host;
+  host.expects_restart = expects_restart;
   try {
     auto run = make(file->options);
-    if (const auto note = finished_before(run.options(), a.report, std::nullopt);
-        note && a.skip_finished) {
-      log_line(*note);
-      return exit_success;
-    }
-    apply_host_flags(a, run);
+    if (const auto status = a.skip_finished ? skip_if_finished(a, run.options()) : std::nullopt)
+      return *status;
+    host_command::apply_flags(a, host, run);
+    run.on_round(round_logger(a, host.name, run.options().rounds.max));
     const auto result = run.run();
     if (result.succeeded() || stopped_successfully()) return exit_success;
     return refuse(ending_event(result).text, exit_failed);

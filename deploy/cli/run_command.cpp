@@ -103,16 +103,7 @@ int refuse_flag(const std::string& flag, const std::string& why) {
 }
 
 run_wishes wishes_of(const run_arguments& a) {
-  const auto tell = [quiet = a.quiet](const run_news& news) {
-    const bool lost_host = logs_as_json() && event_of(news).what == run_event::kind::host_lost;
-    if (news.what == run_news::kind::warning || lost_host) return log_line("warning: " + news.text);
-    if (news.what == run_news::kind::problem) {
-      std::cerr << "starling: " + news.text + '\n';  // in one piece: any thread may call
-    } else if (!quiet || !news.host.empty() || news.moves_files) {
-      std::cerr << news.text + '\n';
-    }
-  };
-  return {a.metrics, a.report, a.resume, a.start_from, a.host, &asked_to_end(), tell};
+  return {a.metrics, a.report, a.resume, a.start_from, a.host, &asked_to_end(), news_printer(a)};
 }
 
 const report_input& train(const run_arguments& a, const swarm_options& options, whole_run& all,
@@ -150,37 +141,6 @@ void add_supervision_flags(CLI::App& command, run_arguments& a) {
       ->check(one_word_of({"all", "latest"}))
       ->needs("--report")
       ->type_name("WORD");
-}
-
-/// Returns the exit status if there is nothing to run. Drops a checkpoint of outdated inputs.
-std::optional<int> skip_if_finished(run_arguments& a, swarm_options as_run) {
-  if (as_run.program.enabled() && as_run.program.hash.empty()) {
-    return refuse_flag("--skip-finished", "it recognises a federated program by program.hash");
-  }
-  if (std::error_code missing;
-      a.report && exists(std::filesystem::path(*a.report) / actors::expiry_file, missing)) {
-    return refuse_flag(
-        "--skip-finished",
-        "the run in " + *a.report +
-            " has expired, so it cannot be compared; for a new run, name another --report");
-  }
-  if (a.start_from)
-    optimizers::modules().adopt_start_folder(*a.start_from, as_run.model, as_run.data);
-  auto wishes = wishes_of(a);
-  if (a.signing_key) wishes.signing_key = *a.signing_key;
-  const auto earlier = find_earlier_result(as_run, files_of_process(wishes));
-  if (earlier.what == earlier_result::kind::none) return std::nullopt;
-  if (earlier.what == earlier_result::kind::finished) {
-    log_line(earlier.text);
-    return exit_success;
-  }
-  if (a.resume && !a.restart_if_changed) {
-    return refuse("--resume: " + earlier.text + "; --restart-if-changed begins a new run",
-                  {run_cause::other_checkpoint});
-  }
-  log_line("warning: a new run begins: " + earlier.text);
-  a.resume.reset();
-  return std::nullopt;
 }
 
 /// What a host that stops for a new list leaves to its next start.
@@ -272,6 +232,48 @@ std::optional<int> run_with_present_list(run_arguments& a,
 }
 
 }  // namespace
+
+std::function<void(const run_news&)> news_printer(const run_arguments& a) {
+  return [quiet = a.quiet](const run_news& news) {
+    const bool lost_host = logs_as_json() && event_of(news).what == run_event::kind::host_lost;
+    if (news.what == run_news::kind::warning || lost_host) return log_line("warning: " + news.text);
+    if (news.what == run_news::kind::problem) {
+      std::cerr << "starling: " + news.text + '\n';  // in one piece: any thread may call
+    } else if (!quiet || !news.host.empty() || news.moves_files) {
+      std::cerr << news.text + '\n';
+    }
+  };
+}
+
+std::optional<int> skip_if_finished(run_arguments& a, swarm_options as_run) {
+  if (as_run.program.enabled() && as_run.program.hash.empty()) {
+    return refuse_flag("--skip-finished", "it recognises a federated program by program.hash");
+  }
+  if (std::error_code missing;
+      a.report && exists(std::filesystem::path(*a.report) / actors::expiry_file, missing)) {
+    return refuse_flag(
+        "--skip-finished",
+        "the run in " + *a.report +
+            " has expired, so it cannot be compared; for a new run, name another --report");
+  }
+  if (a.start_from)
+    optimizers::modules().adopt_start_folder(*a.start_from, as_run.model, as_run.data);
+  auto wishes = wishes_of(a);
+  if (a.signing_key) wishes.signing_key = *a.signing_key;
+  const auto earlier = find_earlier_result(as_run, files_of_process(wishes));
+  if (earlier.what == earlier_result::kind::none) return std::nullopt;
+  if (earlier.what == earlier_result::kind::finished) {
+    log_line(earlier.text);
+    return exit_success;
+  }
+  if (a.resume && !a.restart_if_changed) {
+    return refuse("--resume: " + earlier.text + "; --restart-if-changed begins a new run",
+                  {run_cause::other_checkpoint});
+  }
+  log_line("warning: a new run begins: " + earlier.text);
+  a.resume.reset();
+  return std::nullopt;
+}
 
 int run(const run_arguments& a) {
   std::shared_ptr<const run_result> so_far;

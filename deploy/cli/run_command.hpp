@@ -46,6 +46,12 @@ void add_more_run_flags(CLI::App& command, run_arguments& into);
 CLI::App& add_node_command(CLI::App& program, int& status,
                            std::function<int(const run_arguments&)> run_host);
 
+/// Prints a run's news on stderr, as far as `--quiet` allows.
+std::function<void(const run_news&)> news_printer(const run_arguments& a);
+
+/// Returns the exit status if there is nothing to run. Drops a checkpoint of outdated inputs.
+std::optional<int> skip_if_finished(run_arguments& a, swarm_options as_run);
+
 /// Runs to the end, writes what was asked for, and returns the exit status.
 int run(const run_arguments& a);
 

@@ -23,6 +23,7 @@ namespace starling {
 
 namespace deploy {
 class whole_run;
+struct host_command;
 }  // namespace deploy
 
 /// What `training::run` throws where the run is over and a file that it was to leave could not be
@@ -162,6 +163,7 @@ class training {
 
  private:
   friend class deploy::swarm_session;
+  friend struct deploy::host_command;
   /// `on_ready` is called before the first round.
   run_result execute(const std::function<void(const deploy::whole_run&)>& on_ready);
 

@@ -42,10 +42,10 @@ class Restarts(runs.Workplace):
         self.call("provision", "fleet.yaml", *flags)
         self.call("up", "hosts/fleet.yaml", "--services", "out", "--force")
 
-    def start_hosts(self, names=NAMES):
-        self.environment["PATH"] = f"{self.starling.parent}:{os.environ['PATH']}"
-        started = [self.start("sh", "-c", 'mkdir -p $0; cd $0; exec sh ../out/$0/start', name)
-                   for name in names]
+    def start_hosts(self, names=NAMES, programs=None, flags=()):
+        self.environment["PATH"] = f"{programs or self.starling.parent}:{os.environ['PATH']}"
+        started = [self.start("sh", "-c", 'mkdir -p $0; cd $0; exec sh ../out/$0/start "$@"', name,
+                              *flags) for name in names]
         return [self.ends(one) for one in started]
 
     def test_an_edited_module_is_trained_and_an_unchanged_one_is_not(self):
@@ -88,6 +88,31 @@ class Restarts(runs.Workplace):
         first = self.result("run")["model_hash"]
         self.call(*words, "--report=run", "--resume=state", "--restart-if-changed")
         self.assertNotEqual(self.result("run")["model_hash"], first)
+
+    def test_a_program_of_ones_own_obeys_the_flags_of_a_host(self):
+        program = self.folder / "bin/starling"
+        program.parent.mkdir()
+        program.symlink_to(self.starling.parents[1] / "examples/cluster_host")
+        self.provision(runs.TABLES | {"rounds": {"max": 4}, "data": {
+            "kind": "csv", "path": str(self.folder / "sites/west.csv"), "label": "y"}})
+
+        def start(*flags, names=NAMES):
+            return self.start_hosts(names, program.parent, flags)[0]
+
+        self.assertIn("round 2/4", start("--progress=0"))
+        self.assertIn("the run is over", start())
+        shutil.rmtree(self.folder / "north/report")
+        self.assertIn("written from the checkpoint", start(names=["north"]))
+        first = self.result("north/report")["model_hash"]
+
+        said = start("--quiet", "--seed=9")
+        self.assertIn("a new run begins", said)
+        self.assertNotIn("round 4/4", said)
+        self.assertNotEqual(self.result("north/report")["model_hash"], first)
+
+        for table in self.folder.glob("**/west.csv"):
+            table.write_text(runs.table(180, 9))
+        self.assertIn("the data has changed", start("--seed=9"))
 
     def test_a_script_has_the_cores_of_its_task_and_not_its_rank(self):
         self.write("code/train.py", LOOP)
