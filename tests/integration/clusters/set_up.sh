@@ -38,6 +38,10 @@ images config --entrypoint '["/pause", "-P"]' "$pause"
 images commit "$pause" "docker-archive:$tools/pause.tar:localhost/pause:1"
 debian=$(images from scratch)
 images add "$debian" "$tools/debian" /
+# Real packages are built with Debian's compiler. This build may need a newer one's libraries.
+for library in $(ldd "$build/bin/starling" | awk '/libstdc\+\+|libgcc_s/ { print $3 }'); do
+  images copy "$debian" "$(realpath "$library")" "/usr/local/lib/${library##*/}"
+done
 images config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$debian"
 images commit "$debian" "debian:$release-slim"
 image_from Containerfile --build-arg "DEBIAN_RELEASE=$release" --tag "starling:$version"
