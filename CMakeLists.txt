@@ -2,7 +2,7 @@ cmake_minimum_required(VERSION 3.25...4.4)
 if(SKBUILD)  # before project() looks for a compiler
   include(cmake/StarlingSystemPackages.cmake)
 endif()
-project(starling VERSION 0.5.0 LANGUAGES CXX
+project(starling VERSION 0.6.0 LANGUAGES CXX
   DESCRIPTION "An actor-model distributed runtime for swarm learning")
 
 # A project that includes this one gets the library alone, unless it asks for more.

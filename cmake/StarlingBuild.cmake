@@ -13,9 +13,8 @@ set(STARLING_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example a
 # stop a user's build. Where GCC 16 optimises everything, it reports bounds that are not exceeded.
 option(STARLING_QUICK "Optimise the numerical code only: builds sooner, runs slower" OFF)
 set(strict OFF)
-if("${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_CXX_FLAGS}"
-    MATCHES "^(12\\.2\\.0|16\\.2\\.0) x86_64 $"
-    AND (STARLING_QUICK OR CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16))
+if(STARLING_QUICK AND "${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_CXX_FLAGS}"
+    STREQUAL "16.2.0 x86_64 ")
   set(strict ON)
 endif()
 option(STARLING_WARNINGS_AS_ERRORS "Treat warnings as errors" ${strict})
@@ -43,17 +42,11 @@ target_compile_options(starling_build INTERFACE
   # In a unity unit a file sees its neighbours' names, and GCC takes it for a header.
   $<$<NOT:$<BOOL:${STARLING_UNITY}>>:-Wshadow>
   $<$<AND:$<BOOL:${STARLING_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wshadow=local -Wno-subobject-linkage>
-  # GCC 12 reports std::string concatenation as overlapping copies (its bug 105651).
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
+  # It reports every lookup that takes a temporary key and returns a reference.
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-dangling-reference>
   # To GCC a changed sign is no conversion.
   $<$<CXX_COMPILER_ID:Clang>:-Wno-sign-conversion>
-  # Clang reports a deprecated function inside std::stable_sort of libstdc++ 12.
-  $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>
   $<$<BOOL:${STARLING_WARNINGS_AS_ERRORS}>:-Werror>)
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-  # It reports every lookup that takes a temporary key and returns a reference.
-  target_compile_options(starling_build INTERFACE -Wno-dangling-reference)
-endif()
 if(STARLING_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # Collects its garbage after 400 MB, not after 128.
   target_compile_options(starling_build INTERFACE --param=ggc-min-heapsize=400000)

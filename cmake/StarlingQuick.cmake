@@ -49,9 +49,6 @@ if(NOT STARLING_SANITIZE)  # both must read the same standard library, where a m
   cmake_path(GET libgcc PARENT_PATH gcc_folder)
   list(APPEND quick_options -DSTARLING_GCC_FOLDER=${gcc_folder})
 endif()
-if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14)  # symbols do not yet include constraints
-  list(APPEND quick_options -DSTARLING_CLANG_ABI=17)
-endif()
 
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/precompiled)
 set(folders ${PROJECT_SOURCE_DIR})

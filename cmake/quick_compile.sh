@@ -10,7 +10,6 @@ while shift && [ $# -gt 0 ]; do
     -O*) level=$1 ;;
     -std=*) standard=$1 ;;
     -DSTARLING_PRECOMPILED=*) header=${1#*=} ;;
-    -DSTARLING_CLANG_ABI=*) options+=("-fclang-abi-compat=${1#*=}") ;;
     -DSTARLING_GCC_FOLDER=*) options+=("--gcc-install-dir=${1#*=}") ;;
     -o) output=$2 && shift ;;
     -fPIE | --param=*) ;;
@@ -21,9 +20,8 @@ done
 
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1  # far fewer page faults
 # -O1 only permits inlining here. Like GCC at -Og, it fuses no multiplication with an addition.
-# Clang reports a deprecated function inside std::stable_sort of libstdc++ 12.
 clang=(clang++-22 -Wno-unknown-warning-option "${options[@]}" -Wno-sign-conversion
-  -Wno-deprecated-declarations -std=c++23 -fPIC -pthread -O1 -ffp-contract=off -fno-strict-aliasing
+  -std=c++23 -fPIC -pthread -O1 -ffp-contract=off -fno-strict-aliasing
   -Xclang -disable-llvm-passes -Xclang -disable-lifetime-markers)
 [[ $output != *.pch ]] || exec "${clang[@]}" -fpch-instantiate-templates -o "$output"
 
