@@ -13,7 +13,6 @@
 int main() {
   using namespace starling;
   auto swarm = swarm_builder()
-                   .edition(2)
                    .nodes(10)
                    .topology(topology::gossip{.fanout = 2})
                    .aggregation(rule::trimmed_mean{.byzantine_max = 1})

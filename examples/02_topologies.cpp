@@ -21,7 +21,6 @@ namespace {
 
 run_result train_on(const topology::options& who_hears_whom) {
   return swarm_builder()
-      .edition(2)
       .nodes(16)
       .topology(who_hears_whom)
       .evaluation({.every = 1, .samples = 400})

@@ -71,7 +71,7 @@ int main() {
   const auto learner = [](learning_task task, const optimizers::learner_options& o) {
     return std::make_unique<heavy_ball>(std::move(task), o.node);
   };
-  auto swarm = swarm_builder().edition(2).nodes(10).topology(topology::ring{}).build();
+  auto swarm = swarm_builder().nodes(10).topology(topology::ring{}).build();
   auto training = swarm.train(std::make_shared<even_or_odd>(), learner, dataset::digits{4'000});
   const auto result = training.max_rounds(60).run();
   std::cout << "loss " << result.loss << ", accuracy " << result.accuracy << '\n';

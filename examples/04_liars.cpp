@@ -19,7 +19,6 @@ namespace {
 
 run_result train_with(const rule::options& whom_to_believe) {
   return swarm_builder()
-      .edition(2)
       .nodes(10)
       .topology(topology::mesh{})
       .aggregation(whom_to_believe)

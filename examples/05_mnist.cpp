@@ -25,7 +25,6 @@ int main(int count, char** arguments) {
     return 77;
   }
   const auto swarm = swarm_builder()
-                         .edition(2)
                          .nodes(10)
                          .topology(topology::gossip{.fanout = 2})
                          .aggregation(rule::mean{})

@@ -17,7 +17,6 @@ namespace {
 
 run_result live_through(std::uint64_t seed) {
   return swarm_builder()
-      .edition(2)
       .nodes(10)
       .seed(seed)
       .topology(topology::gossip{.fanout = 3})

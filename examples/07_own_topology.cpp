@@ -41,7 +41,7 @@ class line final : public actors::topology {
 };
 
 int main() {
-  auto swarm = swarm_builder().edition(2).topology(std::make_shared<line>(6)).build();
+  auto swarm = swarm_builder().topology(std::make_shared<line>(6)).build();
   auto training = swarm.train(model::mlp{{784, 32, 10}}, strategy::sgd{.learning_rate = 0.1f},
                               dataset::digits{.samples = 4'000}, partition::labels_per_node{5});
   const auto result = training.max_rounds(80)

@@ -37,7 +37,6 @@ class medoid final : public aggregation::rule {
 int main() {
   aggregation::register_rule("medoid", std::make_unique<medoid>);
   const auto swarm = swarm_builder()
-                         .edition(2)
                          .nodes(10)
                          .topology(topology::mesh{})
                          .aggregation(rule::registered{"medoid", 2})

@@ -41,7 +41,6 @@ int main() {
   bool well = true;
   for (const auto& [name, who_hears_whom] : all) {
     const auto result = swarm_builder()
-                            .edition(2)
                             .nodes(13)
                             .topology(who_hears_whom)
                             .adversaries(4, attack::false_best{})

@@ -28,7 +28,6 @@ class training_run final : public optimizers::objective {
 
   static run_result result_of(double rate, double momentum) {
     return swarm_builder()
-        .edition(2)
         .nodes(5)
         .topology(topology::ring{})
         .build()
@@ -49,7 +48,6 @@ class training_run final : public optimizers::objective {
 
 int main() {
   const auto found = swarm_builder()
-                         .edition(2)
                          .nodes(6)
                          .topology(topology::ring{})
                          .build()

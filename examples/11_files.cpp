@@ -17,7 +17,6 @@ int main(int count, char** words) {
   std::filesystem::create_directories(out);
   const auto digits = dataset::digits{.samples = 2'000};
   write_swarm(out / "swarm.yaml", swarm_builder()
-                                      .edition(2)
                                       .nodes(4)
                                       .topology(topology::ring{})
                                       .rounds({.max = 20, .deadline = std::chrono::seconds(0)})

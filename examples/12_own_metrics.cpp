@@ -39,7 +39,6 @@ std::map<std::string, double> macro_f1(const actors::judged_model& m) {
 
 int main() {
   const auto result = swarm_builder()
-                          .edition(2)
                           .nodes(5)
                           .topology(topology::ring{})
                           .build()

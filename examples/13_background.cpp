@@ -9,7 +9,7 @@
 
 int main() {
   using namespace starling;
-  auto swarm = swarm_builder().edition(2).nodes(4).topology(topology::mesh{}).build();
+  auto swarm = swarm_builder().nodes(4).topology(topology::mesh{}).build();
   auto handle =
       swarm.train(model::softmax{}, strategy::sgd{}, dataset::digits{}).max_rounds(100).start();
   if (const auto added = handle.add_nodes(8); !added) std::cerr << added.error() << '\n';

@@ -27,7 +27,7 @@ int main() {
       .variables = {objective::logarithmic("width", 0.1, 10), objective::integer("ribs", 0, 8)},
       .function = simulate,
       .constraints = {"stress"}};
-  const auto result = swarm_builder().edition(2).build().search(problem).max_evaluations(600).run();
+  const auto result = swarm_builder().build().search(problem).max_evaluations(600).run();
   if (!result.succeeded()) return 1;
   const auto& best = *result.search;
   std::cout << result.loss << " at width " << std::get<double>(best["width"]) << " with "

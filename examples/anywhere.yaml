@@ -8,7 +8,7 @@
 #   agents:
 #     - {name: door, port: "qemu:mps2-an500"}
 #     - {name: barn, port: "qemu:mps2-an386", link: ble}
-swarm: {edition: 2, name: anywhere, nodes: 6, seed: 7}
+swarm: {name: anywhere, nodes: 6, seed: 7}
 topology: {kind: ring}
 rounds: {max: 12, deadline: 10min}
 model: {kind: softmax}

@@ -1,6 +1,5 @@
 # Asynchronous rounds: each node aggregates the updates it has, and stale ones get less weight.
 swarm:
-  edition: 2
   name: async
   nodes: 10
   seed: 7

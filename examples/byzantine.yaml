@@ -1,6 +1,5 @@
 # Five of twenty nodes send strong Gaussian noise; Multi-Krum excludes their updates.
 swarm:
-  edition: 2
   name: byzantine
   nodes: 20
   seed: 7

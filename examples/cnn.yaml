@@ -2,7 +2,7 @@
 #
 # Put the four MNIST files, raw or gzipped, in the directory mnist next to this file, or run:
 # starling run cnn.yaml --set data.path=DIR
-swarm: {edition: 2, name: cnn, nodes: 10, seed: 7}
+swarm: {name: cnn, nodes: 10, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 40}
 model: {kind: cnn-small}

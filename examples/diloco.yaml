@@ -3,7 +3,7 @@
 # The inner optimizer is AdamW, the outer one is Nesterov momentum, and nodes exchange updates
 # every 50 steps. `starling run` tries it in one process. `starling provision` creates keys and
 # start scripts for the machines: see docs/guides/deploy.md.
-swarm: {edition: 2, name: diloco, nodes: 9, seed: 7}
+swarm: {name: diloco, nodes: 9, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 20}
 model: {kind: mlp, layers: [784, 64, 10]}

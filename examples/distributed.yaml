@@ -1,7 +1,7 @@
 # Three machines train one GPT-style language model, each on a text file that stays local.
 #
 # `starling provision` creates the keys and start scripts: see docs/guides/deploy.md.
-swarm: {edition: 2, name: distributed, nodes: 3, seed: 7}
+swarm: {name: distributed, nodes: 3, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 200}
 model: {kind: gpt-small, recompute: true}

@@ -1,7 +1,6 @@
 # Gossip over unreliable links: lost, duplicated, reordered and delayed messages, and a
 # temporary network partition.
 swarm:
-  edition: 2
   name: gossip-lossy
   nodes: 16
   seed: 7

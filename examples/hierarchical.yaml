@@ -1,6 +1,5 @@
 # Hierarchical aggregation of 64 nodes: eight aggregators with eight nodes each, and a root.
 swarm:
-  edition: 2
   name: hierarchical
   nodes: 64
   seed: 7

@@ -2,7 +2,7 @@
 #
 # Put a text of at least 1 MB next to this file as book.txt, or add --set data.path=FILE.
 # See how much memory it needs: starling describe large.yaml
-swarm: {edition: 2, name: large, nodes: 2, seed: 7}
+swarm: {name: large, nodes: 2, seed: 7}
 topology: {kind: star}
 rounds: {max: 200}
 model: {kind: gpt-large, recompute: true}

@@ -2,7 +2,7 @@
 #
 # Put a text of at least 1 MB next to this file as book.txt, or run:
 # starling run local.yaml --set data.path=FILE
-swarm: {edition: 2, name: local, nodes: 4, seed: 7}
+swarm: {name: local, nodes: 4, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 200}
 model: {kind: gpt-small, recompute: true}

@@ -2,7 +2,7 @@
 #
 # Put a text of at least 1 MB next to this file as book.txt, or add --set data.path=FILE.
 # See how much memory it needs: starling describe medium.yaml
-swarm: {edition: 2, name: medium, nodes: 2, seed: 7}
+swarm: {name: medium, nodes: 2, seed: 7}
 topology: {kind: star}
 rounds: {max: 200}
 model: {kind: gpt-medium, recompute: true}

@@ -1,6 +1,5 @@
 # Ten nodes train on MNIST by gossip, over links that emulate a shared wireless network.
 swarm:
-  edition: 2
   name: mnist
   nodes: 10
   seed: 7

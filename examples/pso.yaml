@@ -1,5 +1,5 @@
 # Particle swarm optimisation: thirty particles on a ring minimise the Rastrigin function.
-swarm: {edition: 2, name: pso, nodes: 30, seed: 7}
+swarm: {name: pso, nodes: 30, seed: 7}
 # The topology defines the neighbourhood: a mesh is gbest, a ring is lbest.
 topology: {kind: ring}
 rounds: {max: 200}

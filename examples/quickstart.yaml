@@ -1,6 +1,5 @@
 # Ten nodes, two of them Byzantine, train a digit classifier.
 swarm:
-  edition: 2         # the current defaults
   name: quickstart
   nodes: 10
   seed: 7            # the same seed gives the same run

@@ -1,6 +1,6 @@
 # Twelve boards share one LoRa modem and lose a tenth of the packets. The firmware's code runs in
 # this process. The gateway sends each round's model once, and repairs what a board has missed.
-swarm: {edition: 2, name: radio_channel, nodes: 12, seed: 7}
+swarm: {name: radio_channel, nodes: 12, seed: 7}
 topology: {kind: hierarchical, layers: 2, branching: 4}
 rounds: {max: 20, deadline: 1min}
 model: {kind: mlp, layers: [64, 32, 10]}

@@ -2,7 +2,7 @@
 #
 # One board reboots, one is Byzantine and one goes silent. deploy/firmware/build.sh builds their
 # firmware images.
-swarm: {edition: 2, name: radio_fleet, nodes: 7, seed: 7}
+swarm: {name: radio_fleet, nodes: 7, seed: 7}
 # The gateway aggregates the four agents into one update. A second aggregator has the servers.
 topology: {kind: hierarchical, layers: 2, branching: 4}
 rounds: {max: 20, deadline: 12s}

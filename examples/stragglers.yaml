@@ -1,6 +1,5 @@
 # Stragglers: three of ten nodes are absent in each round, and one is ten times slower.
 swarm:
-  edition: 2
   name: stragglers
   nodes: 10
   seed: 7

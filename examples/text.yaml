@@ -2,7 +2,7 @@
 #
 # Put a text of at least 1 MB next to this file as book.txt (texts/make_calls.py writes one), or
 # run: starling run text.yaml --set data.path=FILE
-swarm: {edition: 2, name: text, nodes: 10, seed: 7}
+swarm: {name: text, nodes: 10, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 30}
 model: {kind: transformer-tiny}

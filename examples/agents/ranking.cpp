@@ -70,9 +70,9 @@ std::map<std::string, double> speeds(const actors::judged_model& m) {
 
 int main() {
   const model::network scores{{"graph_attention 1", "graph_vertices"}};
-  auto training = swarm_builder().edition(2).nodes(4).build().train(
-      scores, strategy::adam{.learning_rate = 0.1F},
-      optimizers::data_split{tasks(2000, 1), tasks(500, 2)});
+  auto training =
+      swarm_builder().nodes(4).build().train(scores, strategy::adam{.learning_rate = 0.1F},
+                                             optimizers::data_split{tasks(2000, 1), tasks(500, 2)});
   auto speed = training.max_rounds(30).own_metrics(speeds).virtual_time().run().metrics;
   for (const auto& [choice, value] : speed) std::cout << choice << ": " << value << '\n';
   return speed["ranked first"] > std::max(speed["random"], speed["fastest alone"]) ? 0 : 1;

@@ -1,6 +1,6 @@
 # Three aggregation rules against three attacks, on synthetic digits. It takes a few seconds.
 swarm:
-  swarm: {edition: 2, name: quick, nodes: 11}
+  swarm: {name: quick, nodes: 11}
   topology: {kind: star}
   rounds: {max: 100}
   model: {kind: mlp, layers: [784, 32, 10]}

@@ -16,7 +16,6 @@ namespace {
 
 void train_into(const fs::path& folder, std::uint64_t rounds) {
   swarm_builder()
-      .edition(2)
       .nodes(4)
       .build()
       .train(model::softmax{}, strategy::sgd{}, dataset::digits{.samples = 1'000})

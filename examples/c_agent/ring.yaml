@@ -1,5 +1,5 @@
 # A ring of two agents in plain C and two server nodes; see README.md.
-swarm: {edition: 2, name: c-ring, nodes: 4}
+swarm: {name: c-ring, nodes: 4}
 topology: {kind: ring}
 rounds: {max: 20, deadline: 20s}
 model: {kind: softmax}

@@ -26,8 +26,7 @@ int main(int argc, char** argv) {
     return std::make_unique<device>(camera(data, drift_at), has_labels,
                                     [&](std::size_t sample) { alarms.push_back(sample); });
   };
-  const auto fleet =
-      swarm_builder().edition(2).nodes(4).seed(seed).topology(topology::mesh{}).build();
+  const auto fleet = swarm_builder().nodes(4).seed(seed).topology(topology::mesh{}).build();
   const auto result = fleet.train(make_device).max_rounds(rounds).virtual_time().run();
 
   const auto& before = result.per_round.at(drift_at / round_samples - 1);

@@ -1,5 +1,5 @@
 # Four firmware agents train one model: two in int8 over LoRa, and two in fp16 over WiFi.
-swarm: {edition: 2, name: mixed_precision, nodes: 4, seed: 1}
+swarm: {name: mixed_precision, nodes: 4, seed: 1}
 topology: {kind: star}
 rounds: {max: 100, deadline: 12s}
 model: {kind: mlp, layers: [64, 32, 10]}

@@ -37,7 +37,6 @@ int main(int count, char** words) {
   caf::actor_system system(config);
   const swarm_actor swarm =
       swarm_builder()
-          .edition(2)
           .name("digits")
           .nodes(4)
           .topology(topology::star{})

@@ -17,7 +17,6 @@ int main() {
   const auto data = to_dataset(inputs, targets, 0);
 
   const auto result = swarm_builder()
-                          .edition(2)
                           .nodes(4)
                           .build()
                           .train(model::linear{}, strategy::sgd{.learning_rate = 0.1F},
@@ -32,7 +31,7 @@ int main() {
             << ", loss " << history(49, 1) << '\n';
 
   const arma::mat millimetres = 1000 * inputs + 5000;
-  const auto fitted = swarm_builder().edition(2).build().fit(to_table(millimetres, targets)).run();
+  const auto fitted = swarm_builder().build().fit(to_table(millimetres, targets)).run();
   std::cout << "error on the test rows " << fitted.held_out->rmse << '\n';
   if (!fitted.diagnosis.empty() || fitted.held_out->rmse > 0.2) return 1;
 

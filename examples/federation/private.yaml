@@ -1,5 +1,4 @@
 # A private training declares its classes and scales, from public knowledge.
-swarm: {edition: 2}
 rounds: {max: 20}
 model: {kind: softmax}
 strategy: {kind: sgd, learning_rate: 0.3, local_steps: 2}

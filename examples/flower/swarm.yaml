@@ -1,6 +1,6 @@
 # Ten nodes without a server. Two are Byzantine: they send their update reversed and scaled by
 # ten.
-swarm: {edition: 2, name: digits, nodes: 10}
+swarm: {name: digits, nodes: 10}
 topology: {kind: mesh}
 adversaries: {count: 2, attack: sign_flip, scale: 10}
 aggregation: {rule: trimmed_mean, byzantine: 2}

@@ -2,7 +2,7 @@
 #
 # Download the model, then: starling run swarm.yaml --start-from FOLDER --report out
 # The first host also aggregates. See docs/guides/pretrained.md for separate machines.
-swarm: {edition: 2, name: gpt2, nodes: 4, seed: 7}
+swarm: {name: gpt2, nodes: 4, seed: 7}
 topology: {kind: star}
 rounds: {max: 3}
 model: {kind: pretrained}

@@ -1,6 +1,6 @@
 # The three hospitals with secure aggregation: each sees the mean of the three updates, and no
 # update of another. There is no server, so they vote to stay on one common model.
-swarm: {edition: 2, name: hospitals, nodes: 3, seed: 7}
+swarm: {name: hospitals, nodes: 3, seed: 7}
 topology: {kind: mesh}
 coordination: {mode: vote}
 secure_aggregation: {enabled: true}

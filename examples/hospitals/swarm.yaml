@@ -1,6 +1,6 @@
 # Three hospitals train one model, and each reads only its own table. `starling run` runs all three
 # in one process. On separate machines, each runs `starling node` with its own --data.
-swarm: {edition: 2, name: hospitals, nodes: 3, seed: 7}
+swarm: {name: hospitals, nodes: 3, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 60}
 model: {kind: mlp, layers: [auto, 16, auto]}

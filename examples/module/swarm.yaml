@@ -1,5 +1,5 @@
 # Run it with the program that main.cpp builds: step_limit run swarm.yaml
-swarm: {edition: 2, nodes: 4, seed: 7}
+swarm: {nodes: 4, seed: 7}
 topology: {kind: star}
 rounds: {max: 10}
 model: {kind: softmax}

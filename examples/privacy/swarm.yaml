@@ -1,5 +1,5 @@
 # Four nodes train with differential privacy for each image. Starling derives the noise.
-swarm: {edition: 2, name: private, nodes: 4, seed: 7}
+swarm: {name: private, nodes: 4, seed: 7}
 topology: {kind: star}
 rounds: {max: 30}
 model: {kind: mlp, layers: [196, 32, 10]}

@@ -1,5 +1,5 @@
 # Each node trains in an external program. Two of the ten nodes are Byzantine.
-swarm: {edition: 2, name: process, nodes: 10}
+swarm: {name: process, nodes: 10}
 topology: {kind: mesh}
 rounds: {max: 30}
 strategy:

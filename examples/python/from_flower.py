@@ -25,5 +25,5 @@ class Client(fl.NumPyClient):  # was: fl.client.NumPyClient
 
 
 if __name__ == "__main__":
-    found = fl.Swarm(edition=2, nodes=10, aggregation={"rule": "median"}).train(Client, rounds=30)
+    found = fl.Swarm(nodes=10, aggregation={"rule": "median"}).train(Client, rounds=30)
     print(f"y = {found.parameters[0][0]:.2f} x + {found.parameters[1][0]:.2f}")

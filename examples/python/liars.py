@@ -17,6 +17,6 @@ def member(node):
 lies = {"count": 2, "attack": "sign_flip", "scale": 5}
 rules = {"mean": {"rule": "mean"}, "trimmed_mean": {"rule": "trimmed_mean", "byzantine": 2}}
 for name, rule in rules.items():
-    swarm = starling.Swarm(edition=2, nodes=10, topology={"kind": "mesh"}, adversaries=lies,
+    swarm = starling.Swarm(nodes=10, topology={"kind": "mesh"}, adversaries=lies,
                            aggregation=rule)
     print(f"{name}: {swarm.train(member, rounds=20).accuracy:.1%} right")

@@ -69,7 +69,7 @@ def run_all(arguments):
     """Makes keys for the hosts, and starts a process for each."""
     arguments.output.mkdir(parents=True, exist_ok=True)
     (arguments.output / "swarm.yaml").write_text(json.dumps({
-        "swarm": {"edition": 2, "name": "lora", "nodes": len(HOSTS)},
+        "swarm": {"name": "lora", "nodes": len(HOSTS)},
         "topology": {"kind": "mesh"},
         "rounds": {"max": 5},
         "aggregation": {"rule": arguments.rule},

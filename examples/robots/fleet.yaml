@@ -1,6 +1,5 @@
 # Ten robots learn from reward to reach their goals without collisions, over emulated WiFi.
 swarm:
-  edition: 2
   name: fleet
   nodes: 10
   seed: 7

@@ -31,7 +31,7 @@ class parking final : public optimizers::environment {
 };
 
 int main() {
-  const auto swarm = swarm_builder().edition(2).nodes(4).topology(topology::ring{}).build();
+  const auto swarm = swarm_builder().nodes(4).topology(topology::ring{}).build();
   const auto result =
       swarm.learn([] { return std::make_unique<parking>(); }, strategy::ppo{.discount = 0.9F})
           .max_rounds(30)

@@ -1,5 +1,5 @@
 # The lightest beam that bends by at most 10 mm. Each evaluation runs a program.
-swarm: {edition: 2, name: beam}
+swarm: {name: beam}
 objective:
   kind: process
   command: [python3, beam.py]

@@ -5,7 +5,7 @@
 #   starling run mnist.yaml --set data.path=DIR
 #
 # `starling provision mnist.yaml` prepares the same swarm as four processes.
-swarm: {edition: 2, name: secure-mnist, nodes: 20, seed: 7}
+swarm: {name: secure-mnist, nodes: 20, seed: 7}
 topology: {kind: star}
 rounds: {max: 450}
 model: {kind: mlp, layers: [784, 128, 10]}

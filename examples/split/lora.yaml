@@ -1,5 +1,5 @@
 # Two PyTorch stages fine-tune a language model: starling run lora.yaml --config text=FILE
-swarm: {edition: 2, name: lora, nodes: 2}
+swarm: {name: lora, nodes: 2}
 split: {parts: 2}
 script: lora_stage.py
 rounds: {max: 3}

@@ -1,6 +1,6 @@
 # Four nodes hold one transformer between them. Put a text next to this file as book.txt, or
 # run: starling run swarm.yaml --set data.path=FILE
-swarm: {edition: 2, name: split, nodes: 4}
+swarm: {name: split, nodes: 4}
 split: {parts: 4}
 rounds: {max: 10}
 model: {kind: transformer-tiny}

@@ -36,7 +36,6 @@ int main() {
                           [&](std::string_view, const thanks& t) { answered += t.round; });
 
   swarm_builder()
-      .edition(2)
       .nodes(3)
       .topology(topology::ring{})
       .build()

@@ -1,5 +1,5 @@
 # Four ant colonies search for the shortest tour. Each sends its best tour to its neighbours.
-swarm: {edition: 2, name: ants, nodes: 4, seed: 7}
+swarm: {name: ants, nodes: 4, seed: 7}
 topology: {kind: ring}
 rounds: {max: 50}
 strategy: {kind: ant_colony, variant: max_min, particles: 30}

@@ -92,10 +92,10 @@ class SharedData(unittest.TestCase):
             self.assertRegex(said.split("\n", 1)[1], "(?s)well.*ill")
         self.assertEqual(self.trained(fleet, "--set=data.path={host}/patients.csv"), models)
 
-    def test_edition_2_needs_only_the_path_and_the_label_for_tables_in_any_dialect(self):
+    def test_the_path_and_the_label_are_enough_for_tables_in_any_dialect(self):
         german = patients(70).replace(",", ";").replace(".", ",")
         fleet = self.fleet_with(patients(45), german, patients(20, rows=40).replace(",", "\t"),
-                                swarm="swarm: {edition: 2, nodes: 3}\n"
+                                swarm="swarm: {nodes: 3}\n"
                                       "data: {kind: csv, path: patients.csv, label: y}\nhosts:\n")
         self.trained(fleet)
         (self.folder / "new.csv").write_text("age,b\n46,0.5\n70,0.5\n", encoding="utf-8")

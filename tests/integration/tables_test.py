@@ -86,7 +86,7 @@ class Tables(runs.Workplace):
                 for one in [self.start(f"hosts/{name}/start.sh") for name in tables]]
 
     def test_three_hosts_with_one_file_name_and_three_dialects(self):
-        swarm = {"swarm": {"edition": 2}, "data": {"path": "patients.csv", "label": "diagnosis"}}
+        swarm = {"data": {"path": "patients.csv", "label": "diagnosis"}}
         for said in self.start_hosts(swarm, SITES):
             self.assertIn("the label, with 2 classes", said)
         predicted = [self.predictions(f"hosts/{name}/report") for name in SITES]
@@ -201,7 +201,7 @@ class Tables(runs.Workplace):
 
     def test_a_set_key_keeps_the_other_defaults(self):
         self.write("t.csv", SITES["north"])
-        self.write("t.yaml", {"swarm": {"edition": 2}, "data": {"path": "t.csv"},
+        self.write("t.yaml", {"data": {"path": "t.csv"},
                               "strategy": {"class_weights": "balanced", "batch": 32}})
         printed = self.call("config", "t.yaml", "--print")
         for line in "kind: adamw", "class_weights: balanced", "batch: 32", "nodes: 1":

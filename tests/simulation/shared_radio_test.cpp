@@ -22,8 +22,7 @@ struct field_run {
 };
 
 field_run run_field(std::size_t boards, const std::string& agent, const std::string& sections) {
-  std::string text =
-      "swarm: {edition: 2, seed: 7, nodes: " + std::to_string(boards) + "}\n" + sections + R"(
+  std::string text = "swarm: {seed: 7, nodes: " + std::to_string(boards) + "}\n" + sections + R"(
 model: {kind: mlp, layers: [64, 32, 10]}
 strategy: {kind: sgd, learning_rate: 0.3, batch: 16, local_steps: 10}
 data: {kind: digits, side: 8, samples: 3000}

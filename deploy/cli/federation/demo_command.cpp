@@ -16,7 +16,7 @@ namespace starling::deploy::federation {
 
 namespace {
 
-constexpr const char* demo_swarm = R"(swarm: {edition: 2, name: hospitals, seed: 7}
+constexpr const char* demo_swarm = R"(swarm: {name: hospitals, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 60}
 model: {kind: mlp, layers: [auto, 16, auto]}

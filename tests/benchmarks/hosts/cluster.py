@@ -13,7 +13,7 @@ import subprocess
 import sys
 import tempfile
 
-SWARM = """swarm: {edition: 2, nodes: 3}
+SWARM = """swarm: {nodes: 3}
 topology: {kind: star}
 rounds: {max: %d}
 model: {kind: mlp, layers: [784, %d, 10]}

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What one of many hosts costs in a ring or in gossip: edition 2, on loopback, with TLS.
+"""What one of many hosts costs in a ring or in gossip: the defaults, on loopback, with TLS.
 
 Each host has one node, a model of 650 parameters, and one second of work in a round. Bytes are
 those on the loopback device, with all headers, divided by the number of hosts.

@@ -8,7 +8,7 @@ import tempfile
 
 BOARDS, ROUNDS = 30, 12
 NETWORK, SOFTMAX = "{kind: mlp, layers: [64, 32, 10]}", "{kind: softmax}"
-SWARM = """swarm: {{edition: 2, nodes: {boards}, seed: 7}}
+SWARM = """swarm: {{nodes: {boards}, seed: 7}}
 topology: {{kind: {topology}}}
 rounds: {{max: {rounds}, deadline: 2min}}
 model: {model}

@@ -26,8 +26,8 @@ class Spent(BaseException):
 
 def ours(function, dimension, seed, units=1.0):
     side = 5.0 * np.ones(dimension) * units
-    starling.Swarm(edition=2, seed=seed).minimise(lambda x: function(x / units), -side, side,
-                                                  evaluations=BUDGET, threads=1)
+    starling.Swarm(seed=seed).minimise(lambda x: function(x / units), -side, side,
+                                       evaluations=BUDGET, threads=1)
 
 
 def ours_with_units(function, dimension, seed):
@@ -80,7 +80,7 @@ def time_to_target(mode, seed):
         return bowl(x)
 
     began = time.perf_counter()
-    starling.Swarm(edition=2, seed=seed, rounds={"mode": mode}).minimise(
+    starling.Swarm(seed=seed, rounds={"mode": mode}).minimise(
         slow, [-5] * 6, [5] * 6, target=1e-3, evaluations=BUDGET, threads=8)
     took = time.perf_counter() - began
     return sum(spent.values()) / 8 / took, took, len(spent)

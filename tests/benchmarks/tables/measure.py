@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Edition 2's default run on 32 public tables beside scikit-learn, and the time to read a table.
+"""The default run on 32 public tables beside scikit-learn, and the time to read a table.
 
 Usage: measure.py quality STARLING [SEED...]
        measure.py reading STARLING [OTHER...]
@@ -99,7 +99,7 @@ class Table:
     def train(self, program, layout, seed):
         """Returns the score, the seconds, and the number of questions about units."""
         data = {"path": f"{self.name}.{layout}", "label": self.label}
-        swarm = {"swarm": {"edition": 2, "seed": seed}, "data": data}
+        swarm = {"swarm": {"seed": seed}, "data": data}
         seconds, said = run(program, swarm, "--report", "out")
         subprocess.run([program, "predict", "out", f"{self.name}.kept", "-o", "p.csv"],
                        capture_output=True, check=True)

@@ -125,7 +125,7 @@ class Kubernetes(runs.Runs, runs.Workplace):
         self.write("train.py", "import time, numpy, starling\nweights = [numpy.zeros(2, 'f')]\n"
                    "for round in starling.attach(weights).rounds():\n"
                    "    time.sleep(0.5); weights[0] = weights[0] + 1; round.submit(examples=1)\n")
-        self.write("fixed.yaml", "swarm: {nodes: 3, edition: 2}\ntopology: {kind: star}\n"
+        self.write("fixed.yaml", "swarm: {nodes: 3}\ntopology: {kind: star}\n"
                    "rounds: {max: 40}\nhosts:\n  list:\n" + "".join(
                        f"    - {{name: {name}, address: '10.77.0.{n}:7600', nodes: 1}}\n"
                        for n, name in enumerate(names, 1)))

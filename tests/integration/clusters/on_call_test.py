@@ -70,7 +70,7 @@ class OnCall(unittest.TestCase):
         return wait_for(what, probe, self.prometheus)
 
     def start(self, swarm, nodes=3):
-        self.fleet.write(f"swarm: {{nodes: {nodes}, edition: 2}}\ntopology: {{kind: star}}\n"
+        self.fleet.write(f"swarm: {{nodes: {nodes}}}\ntopology: {{kind: star}}\n"
                          f"{swarm}\nhosts:\n")
         for name in "abc":
             self.fleet.flags[name] += ["--set", f"checkpoint.path={name}.checkpoint"]

@@ -56,7 +56,7 @@ class Slurm(runs.Runs, runs.Workplace):
 
     def test_a_package_with_arguments_saves_the_swarm_s_best_model_through_a_kill(self):
         shutil.copytree(ROOT / "tests/python/apps/project", self.folder / "project")
-        self.write("scripted.yaml", {**runs.SCRIPTED, "swarm": {"edition": 2, "nodes": 3},
+        self.write("scripted.yaml", {**runs.SCRIPTED, "swarm": {"nodes": 3},
                                      "rounds": {"max": 12}})
         self.call(*self.up_words("run", "--yes", "--detach", "--data", "sites/{host}.csv", "-m",
                                  "project.train", "--include", "project/settings.json",
@@ -108,7 +108,7 @@ class Slurm(runs.Runs, runs.Workplace):
 
     def test_a_search_is_preempted_and_meets_its_budget(self):
         self.write("simulate.sh", 'sleep 0.3; echo "$((($1 - 7) * ($1 - 7)))"\n')
-        self.write("search.yaml", {"swarm": {"edition": 2, "nodes": 3}, "objective": {
+        self.write("search.yaml", {"swarm": {"nodes": 3}, "objective": {
             "kind": "process", "command": ["sh", "simulate.sh", "{n}"], "evaluations": 200,
             "variables": [{"name": "n", "kind": "integer", "low": -50, "high": 50},
                           {"name": "unused", "low": 0, "high": 1}]}})

@@ -134,12 +134,11 @@ class SplitByPosition(Tables):
 
 
 class TypedSchema(Tables):
-    """Edition 2, from a file that names only the table and the label."""
+    """The defaults, from a file that names only the table and the label."""
 
     def setUp(self):
         super().setUp()
-        (self.folder / "swarm.yaml").write_text(
-            "swarm: {edition: 2}\ndata: {name: patients, label: heart}\n")
+        (self.folder / "swarm.yaml").write_text("data: {name: patients, label: heart}\n")
 
     def test_uneven_sites_in_three_dialects_train_a_good_model(self):
         rare = "70,secret,5.0,well\n" * 8
@@ -151,7 +150,7 @@ class TypedSchema(Tables):
             for line in patients("west", 40).splitlines()))
         (self.folder / "new.csv").write_text(patients("new", 2000))
         (self.folder / "local.yaml").write_text(
-            "swarm: {edition: 2}\ndata: {path: tables/patients.csv, label: heart}\n")
+            "data: {path: tables/patients.csv, label: heart}\n")
         self.start_sites(consortium.THREE, smallest_cell=10)
         for file in "swarm.yaml", "local.yaml":
             self.assertEqual(self.verified(run := self.submit(file=file))["result_signers"],

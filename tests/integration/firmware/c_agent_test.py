@@ -70,7 +70,7 @@ class PlainAgent(BoardCase):
         (self.folder / "rows.csv").write_text("".join(
             ",".join(map(str, [*row[1:], row[0]])) + "\n"
             for row in [["label", *"abcdefgh"], *ROWS]))
-        swarm = {"swarm": {"edition": 2, "nodes": 3}, "topology": {"kind": "star"},
+        swarm = {"swarm": {"nodes": 3}, "topology": {"kind": "star"},
                  "rounds": {"max": 8, "deadline": "2min"}, "model": {"kind": "softmax"},
                  "strategy": {"kind": "sgd", "learning_rate": 0.1, "batch": 8, "local_steps": 5},
                  "data": {"kind": "csv", "path": "rows.csv", "scale": "none"},

@@ -18,7 +18,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent))
 import hosts  # noqa: E402
 
-SWARM = """swarm: {edition: 2, nodes: 6}
+SWARM = """swarm: {nodes: 6}
 checkpoint: {path: checkpoint}
 objective:
   kind: process

@@ -17,7 +17,7 @@ SAVING = ("checkpoint.every=1", "checkpoint.path=saved")
 
 @pytest.fixture
 def folder(tmp_path):
-    folder = Folder(tmp_path, "", (3, 40, 500), swarm={"edition": 2}, rounds={"max": 9})
+    folder = Folder(tmp_path, "", (3, 40, 500), rounds={"max": 9})
     shutil.copytree(APPS / "project", tmp_path / "code/project")
     (tmp_path / "project").symlink_to("code/project")
     folder.script = "project.train"
@@ -56,8 +56,7 @@ def test_its_best_file_has_the_swarm_s_figure_also_after_a_kill(folder):
     resumed = folder.run(*SAVING, "--resume=saved", *ARGUMENTS)
     assert resumed["model_hash"] == calm["model_hash"] and len(resumed["per_round"]) > 1
     check_best(folder.path / "node-0/best.pt", losses)
-    assert {one["model_hash"] for one in folder.on_hosts("--set=swarm.edition=2", *ARGUMENTS)} == {
-        calm["model_hash"]}
+    assert {one["model_hash"] for one in folder.on_hosts(*ARGUMENTS)} == {calm["model_hash"]}
 
 
 @pytest.mark.parametrize("isolation", ["required", "off"])

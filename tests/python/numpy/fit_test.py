@@ -19,13 +19,13 @@ def test_columns_give_the_model_of_their_file(tmp_path):
     table["ward"] = [one.replace("NA", "east") for one in table["ward"]]
     (tmp_path / "t.csv").write_text("income,ward,cost\n" + "".join(
         f"{a},{b},{c}\n" for a, b, c in zip(*table.values())))
-    swarm = starling.Swarm(edition=2)
+    swarm = starling.Swarm()
     assert len({swarm.fit(one, "cost").figures["model_hash"]
                 for one in (table, tmp_path / "t.csv")}) == 1
 
 
 def test_the_saved_model_predicts_in_the_unit_of_the_label(tmp_path):
-    result = starling.Swarm(edition=2).fit(patients(600), "cost", report=tmp_path / "run")
+    result = starling.Swarm().fit(patients(600), "cost", report=tmp_path / "run")
     assert not result.figures["diagnosis"]
     predicted = starling.load(tmp_path / "run").predict(
         {"ward": ["north", "NA"], "income": [30_000, 30_000]})
@@ -34,11 +34,11 @@ def test_the_saved_model_predicts_in_the_unit_of_the_label(tmp_path):
 
 def test_a_label_that_cannot_be_learned_gets_a_diagnosis():
     table = {"x": np.arange(300) * 1.5, "y": np.random.default_rng(1).choice(["a", "b"], 300)}
-    assert "learned nothing" in starling.Swarm(edition=2).fit(table, "y").figures["diagnosis"]
+    assert "learned nothing" in starling.Swarm().fit(table, "y").figures["diagnosis"]
 
 
 def test_wrong_tables_are_named():
-    swarm = starling.Swarm(edition=2)
+    swarm = starling.Swarm()
     with pytest.raises(ValueError, match="one column named 'price'"):
         swarm.fit(patients(50), "price")
     with pytest.raises(ValueError, match="2 numbers or texts in column 'y'"):
@@ -56,6 +56,6 @@ def test_the_types_of_a_data_frame_count(tmp_path):
                               "stay": pandas.to_timedelta(draw.integers(1, 72, 900), "h")})
     code = 100 + 3 * frame.band.cat.codes + frame.stay.dt.days
     frame["code"] = pandas.Categorical(code.astype(str))
-    starling.Swarm(edition=2).fit(frame, "code", report=tmp_path / "run")
+    starling.Swarm().fit(frame, "code", report=tmp_path / "run")
     predicted = starling.load(tmp_path / "run").predict(frame[20:])
     assert np.mean(np.array(predicted) == np.array(frame.code[20:])) > 0.95

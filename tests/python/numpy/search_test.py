@@ -18,7 +18,7 @@ pytestmark = pytest.mark.filterwarnings("ignore:.*evaluations have failed")
 
 
 def swarm(**sections):
-    return starling.Swarm(edition=2, **sections)
+    return starling.Swarm(**sections)
 
 
 def bowl(x):
@@ -121,7 +121,7 @@ def test_the_search_does_not_wait_for_a_thread_that_hangs():
 
 def test_a_killed_search_resumes_and_reports(tmp_path):
     script = ("import os, starling\ncalls = iter(range(99))\n"
-              "starling.Swarm(edition=2, checkpoint={'path': 'saved'}).minimise(\n"
+              "starling.Swarm(checkpoint={'path': 'saved'}).minimise(\n"
               "    lambda x: os._exit(9) if next(calls) == 55 else ((x - 1.3) ** 2).sum(),\n"
               "    [-5] * 4, [5] * 4, evaluations=60, threads=1, time_limit=60)\n")
     path = os.pathsep.join([str(pathlib.Path(starling.__file__).parents[1]), *sys.path])
@@ -187,7 +187,7 @@ def test_a_program_a_start_and_a_target():
 
 
 def test_variables_of_a_swarm_file(tmp_path):
-    (tmp_path / "s.yaml").write_text("swarm: {edition: 2}\nobjective:\n  evaluations: 200\n"
+    (tmp_path / "s.yaml").write_text("objective:\n  evaluations: 200\n"
                                      "  variables: [{name: x, low: 0, high: 9}]\n")
     result = starling.Swarm(tmp_path / "s.yaml").search(lambda point: (point["x"] - 2) ** 2)
     assert result.point["x"] == pytest.approx(2, abs=1e-3)

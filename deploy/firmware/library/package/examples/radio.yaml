@@ -1,5 +1,5 @@
 # Two boards with the sketch Radio, behind one KISS modem. Set `port` to the modem's serial device.
-swarm: {edition: 2, name: radio, nodes: 2}
+swarm: {name: radio, nodes: 2}
 topology: {kind: star}
 rounds: {max: 5, deadline: 2min}
 model: {kind: mlp, layers: [2, 16, 2]}

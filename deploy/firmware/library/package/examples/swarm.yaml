@@ -1,6 +1,6 @@
 # The gateway of both examples. The board is the only node that trains; the gateway evaluates the
 # model on readings.csv. Set `port` to the board's serial device.
-swarm: {edition: 2, name: contributor, nodes: 1}
+swarm: {name: contributor, nodes: 1}
 topology: {kind: star}
 rounds: {max: 5, deadline: 2min}
 model: {kind: softmax}
