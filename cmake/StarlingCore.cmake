@@ -14,8 +14,7 @@ set_target_properties(starling_core PROPERTIES EXPORT_NAME core)
 target_compile_features(starling_core PUBLIC cxx_std_20)
 target_include_directories(starling_core INTERFACE
   $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:include/starling>
-  $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include> $<INSTALL_INTERFACE:include>
-  $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include/starling>)
+  $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include> $<INSTALL_INTERFACE:include>)
 target_link_libraries(starling_core PRIVATE ${core_libraries} PUBLIC CAF::core)
 
 if(STARLING_PROGRAM)

@@ -1,36 +1,24 @@
-# Generated headers that forward to a header of the tree: the public ones, and those that had
-# another path in an earlier release. `public_headers` collects what they include.
+# The public headers, which forward to headers of the tree. `generated_headers` collects them, and
+# `public_headers` what they include.
 
-# starling_forward(HEADER PLACE [MORE…]): <starling/HEADER> includes PLACE. Each of MORE is another
-# forwarding header to include, or a name that has moved to another namespace. `actors::child` and
-# `old_name=actors::child` declare it in the namespace of HEADER's top folder again.
-function(starling_forward header place)
-  if(NOT EXISTS ${PROJECT_SOURCE_DIR}/${place})
-    message(FATAL_ERROR "${header} forwards to ${place}, which does not exist")
-  endif()
-  set(text "#pragma once\n#include \"${place}\"  // IWYU pragma: export\n")
-  if(NOT header MATCHES "/")
-    string(APPEND text "#include \"version.hpp\"  // IWYU pragma: export\n")
-  endif()
-  set(aliases "")
-  foreach(more IN LISTS ARGN)
-    if(more MATCHES "\\.hpp$")
-      string(APPEND text "#include \"${more}\"\n")
-    elseif(more MATCHES "^(.+)=(.+)$")
-      string(APPEND aliases "using ${CMAKE_MATCH_1} = ${CMAKE_MATCH_2};\n")
-    else()
-      string(APPEND aliases "using ${more};\n")
+# starling_forward(HEADER PLACE…): <starling/HEADER> includes each PLACE.
+function(starling_forward header)
+  set(text "#pragma once\n")
+  foreach(place IN LISTS ARGN)
+    if(NOT EXISTS ${PROJECT_SOURCE_DIR}/${place})
+      message(FATAL_ERROR "${header} forwards to ${place}, which does not exist")
     endif()
+    string(APPEND text "#include \"${place}\"  // IWYU pragma: export\n")
   endforeach()
-  if(aliases)
-    string(REGEX MATCH "^[a-z]+" folder ${header})
-    string(APPEND text "namespace starling::${folder} {\n${aliases}}\n")
-  endif()
-  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/include/starling/${header} CONTENT "${text}" @ONLY)
-  set(public_headers ${public_headers} ${place} PARENT_SCOPE)
+  string(APPEND text "#include \"version.hpp\"  // IWYU pragma: export\n")
+  set(generated ${PROJECT_BINARY_DIR}/include/starling/${header})
+  file(CONFIGURE OUTPUT ${generated} CONTENT "${text}" @ONLY)
+  set(generated_headers ${generated_headers} ${generated} PARENT_SCOPE)
+  set(public_headers ${public_headers} ${ARGN} PARENT_SCOPE)
 endfunction()
 
-file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/include/starling/version.hpp @ONLY CONTENT [[
+set(generated_headers ${PROJECT_BINARY_DIR}/include/starling/version.hpp)
+file(CONFIGURE OUTPUT ${generated_headers} @ONLY CONTENT [[
 #pragma once
 #define STARLING_VERSION "@PROJECT_VERSION@"
 #define STARLING_VERSION_MAJOR @PROJECT_VERSION_MAJOR@
@@ -38,11 +26,12 @@ file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/include/starling/version.hpp @ONLY C
 #define STARLING_VERSION_PATCH @PROJECT_VERSION_PATCH@
 ]])
 
-file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/released_headers.txt public_headers)
+set(public_headers optimizers/core/models/mlp.hpp)  # examples/continual includes it
 starling_forward(starling.hpp deploy/library/starling.hpp
-  deploy/model/predictions.hpp deploy/model/trained_model.hpp)
-starling_forward(extensions.hpp deploy/library/extension/extensions.hpp deploy/sandbox/task_run.hpp
-  optimizers/onnx/onnx_form.hpp optimizers/reinforcement/environment.hpp)
+  optimizers/inference/model_loader.hpp optimizers/inference/predictions.hpp)
+starling_forward(extensions.hpp deploy/library/extension/extensions.hpp
+  actors/jobs/sandbox/task_run.hpp optimizers/onnx/onnx_form.hpp
+  optimizers/reinforcement/environment.hpp)
 starling_forward(actor.hpp deploy/embedding/swarm_actor.hpp)
 starling_forward(agent.hpp deploy/library/agents/agent.hpp)
 starling_forward(armadillo.hpp deploy/embedding/armadillo.hpp)
@@ -55,12 +44,3 @@ starling_forward(msgpack_adaptors.hpp deploy/embedding/msgpack_adaptors.hpp)
 starling_forward(peer.hpp deploy/library/peers/peer.hpp)
 starling_forward(programs.hpp deploy/library/programs/programs.hpp)
 starling_forward(topics.hpp actors/core/external/topics_driver.hpp)
-
-# A line of this file holds the arguments of starling_forward.
-set(moved_headers_file ${CMAKE_CURRENT_LIST_DIR}/moved_headers.txt)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${moved_headers_file})
-file(STRINGS ${moved_headers_file} moved_headers)
-foreach(moved IN LISTS moved_headers)
-  string(REPLACE " " ";" moved "${moved}")
-  starling_forward(${moved})
-endforeach()

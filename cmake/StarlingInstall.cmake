@@ -10,7 +10,6 @@ add_library(Starling::starling ALIAS starling_public)
 set_target_properties(starling_public PROPERTIES EXPORT_NAME starling)
 target_include_directories(starling_public INTERFACE
   $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include>
-  $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include/starling>
   $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
 set(starling_parts messages transports aggregation optimizers actors)
 if(TARGET starling_program)
@@ -24,9 +23,9 @@ if(NOT STARLING_INSTALL)
 endif()
 
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME development)
-install(DIRECTORY ${PROJECT_BINARY_DIR}/include/starling DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
-# What is forwarded to, what a release has offered, and what these include; no other header. They
-# are followed when they are installed: an #include changes without CMake's knowing.
+install(FILES ${generated_headers} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/starling)
+# What the public headers include, directly or not; no other header. They are followed when they
+# are installed: an #include changes without CMake's knowing.
 install(CODE "
   set(ahead \"${public_headers}\")
   set(sources \"${PROJECT_SOURCE_DIR}\")

@@ -149,9 +149,11 @@ struct swarm_metrics::instruments {
   }
 
   /// One counter per reason from the start: a rate over a series that appears late is wrong.
+  /// Null for late and repeated updates, which have counters of their own.
   std::array<Counter*, messages::refusal_kinds> by_reason() {
     std::array<Counter*, messages::refusal_kinds> out{};
     for (std::size_t i = 0; i < out.size(); ++i) {
+      if (is_unused(static_cast<messages::refusal>(i))) continue;
       out[i] = &counter("starling_proposals_refused_total",
                         "Updates rejected or down-weighted, by reason.",
                         {{"reason", std::string(messages::refusal_names[i])}});

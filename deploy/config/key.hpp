@@ -35,12 +35,6 @@ enum class scope : unsigned char { training, programs_too };
 struct key_head {
   key_head(std::string dotted, set_by setter, hold held, scope used)
       : path(std::move(dotted)), who(setter), holds(held), applies_to(used) {}
-  // NOLINTBEGIN(*-explicit-*)
-  [[deprecated("state the key's traits")]] key_head(std::string dotted)
-      : key_head(std::move(dotted), set_by::file, hold::on_resume, scope::training) {}
-  [[deprecated("state the key's traits")]] key_head(const char* dotted)
-      : key_head(dotted, set_by::file, hold::on_resume, scope::training) {}
-  // NOLINTEND(*-explicit-*)
 
   std::string path;
   set_by who;

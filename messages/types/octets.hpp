@@ -45,10 +45,6 @@ struct octets {
   }
 };
 
-/// The name that some had in the first release.
-template <class Tag, std::size_t Size>
-using byte_array = octets<Tag, Size>;
-
 /// Two lowercase digits a byte.
 std::string to_hex(std::span<const std::byte> bytes);
 /// Fills `out` from twice as many digits of either case; false, and `out` unspecified, otherwise.

@@ -22,7 +22,7 @@ SECONDS_MAX = 60
 SKIPPED = 77
 COUNTERS = ("starling_rounds_total", "starling_proposals_accepted_total",
             "starling_link_bytes_total", "starling_round_duration_seconds_count")
-REASONS = {"late", "duplicate", "unknown_sender", "wrong_shape", "non_finite", "too_stale",
+REASONS = {"unknown_sender", "wrong_shape", "non_finite", "too_stale",
            "outvoted", "clipped", "suspected", "quarantined",
            "false_claim", "observer", "double_vote", "not_credible", "wrong_model",
            "discounted", "stale"}

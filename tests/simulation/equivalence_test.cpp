@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "actors/core/topology/spectral.hpp"
 #include "tests/simulation/one_number.hpp"
 #include "tests/simulation/swarms.hpp"
 

@@ -78,8 +78,12 @@ TEST_CASE("before the first round every counter is there and 0, every reason inc
   CHECK(value_of(text, "starling_link_bytes_total{kind=\"in_process\"}") == "0");
   for (const auto reason : starling::messages::refusal_names) {
     CAPTURE(reason);
-    CHECK(value_of(text, "starling_proposals_refused_total{reason=\"" + std::string(reason) +
-                             "\"}") == "0");
+    const auto series = "starling_proposals_refused_total{reason=\"" + std::string(reason) + "\"}";
+    if (reason == "late" || reason == "duplicate") {
+      CHECK(text.find(series) == std::string::npos);
+    } else {
+      CHECK(value_of(text, series) == "0");
+    }
   }
   CHECK(text.find("starling_build_info{version=\"") != std::string::npos);
 }
@@ -121,7 +125,6 @@ TEST_CASE("closed rounds add up, and gauges show the last round") {
   const auto text = metrics->page().text();
   CHECK(value_of(text, "starling_rounds_total") == "2");
   CHECK(value_of(text, "starling_proposals_accepted_total") == "16");
-  CHECK(value_of(text, "starling_proposals_refused_total{reason=\"late\"}") == "0");
   CHECK(value_of(text, "starling_proposals_late_total") == "4");
   CHECK(value_of(text, "starling_proposals_repeated_total") == "0");
   CHECK(value_of(text, "starling_counted_ratio{node=\"0\"}") == "1.5");

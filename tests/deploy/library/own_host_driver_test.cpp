@@ -77,17 +77,3 @@ TEST_CASE("own host: both sides get the reason for a failed attestation as news"
       std::vector<std::string>{"host b: rejects this host, whose attestation failed: no TPM quote",
                                "host a: is rejected, its attestation failed: no TPM quote"});
 }
-
-TEST_CASE("own host: a news callback may take the cause or not, and an empty one stays empty") {
-  actors::host_settings settings;
-  std::string heard;
-  settings.on_news = [&](auto host, auto news) { heard.append(host).append(news); };
-  settings.on_news("a", " left", run_cause::data_changed);
-  CHECK(heard == "a left");
-  auto cause = run_cause::unspecified;
-  settings.on_news = [&](auto, auto, auto why) { cause = why; };
-  settings.on_news("a", " left", run_cause::data_changed);
-  CHECK(cause == run_cause::data_changed);
-  settings.on_news = std::function<void(std::string_view, std::string_view)>();
-  CHECK_FALSE(settings.on_news);
-}

@@ -5,7 +5,7 @@
 #include <limits>
 
 #include "messages/codec/encoded_size.hpp"
-#include "messages/vocabulary/print.hpp"
+#include "tests/messages/vocabulary/print.hpp"
 
 using namespace starling::messages;
 

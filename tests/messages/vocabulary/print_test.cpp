@@ -1,4 +1,4 @@
-#include "messages/vocabulary/print.hpp"
+#include "tests/messages/vocabulary/print.hpp"
 
 #include <doctest/doctest.h>
 

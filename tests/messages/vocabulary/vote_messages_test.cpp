@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "messages/vocabulary/print.hpp"
+#include "tests/messages/vocabulary/print.hpp"
 
 using namespace starling::messages;
 

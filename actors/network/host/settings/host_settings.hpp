@@ -7,7 +7,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -33,19 +32,6 @@ struct host_lists;
 /// way to it was found, or where its swarm file differs.
 struct news_callback : std::function<void(std::string_view, std::string_view, run_cause)> {
   using function::function;
-  using without_cause = std::function<void(std::string_view, std::string_view)>;
-
-  /// From a callback that takes no cause. An empty one stays empty.
-  template <class Callback>
-  requires(!std::is_invocable_v<Callback&, std::string_view, std::string_view, run_cause> &&
-           std::is_invocable_v<Callback&, std::string_view, std::string_view>)
-      news_callback(Callback callback) {
-    if (without_cause inner = std::move(callback)) {
-      function::operator=([inner = std::move(inner)](std::string_view host, std::string_view news,
-                                                     run_cause) { inner(host, news); });
-    }
-  }
-  news_callback() = default;
 
   void operator()(std::string_view host, std::string_view news,
                   run_cause cause = run_cause::unspecified) const {

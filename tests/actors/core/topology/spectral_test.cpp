@@ -1,4 +1,4 @@
-#include "actors/core/topology/spectral.hpp"
+#include "tests/actors/core/topology/spectral.hpp"
 
 #include <algorithm>
 #include <cmath>

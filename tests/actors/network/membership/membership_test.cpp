@@ -5,7 +5,7 @@
 #include <set>
 
 #include "messages/codec/encoded_size.hpp"
-#include "messages/vocabulary/print.hpp"
+#include "tests/messages/vocabulary/print.hpp"
 #include "tests/actors/network/membership/one_member.hpp"
 
 using namespace people;

@@ -1,4 +1,4 @@
-#include "actors/core/topology/spectral.hpp"
+#pragma once
 
 #include <algorithm>
 #include <cmath>
@@ -9,11 +9,12 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/topology/topology.hpp"
 #include "messages/types/random.hpp"
 
 namespace starling::actors {
 
-namespace {
+namespace lanczos {
 
 using messages::node_id;
 using vector = std::vector<double>;
@@ -84,12 +85,12 @@ class mixing_matrix {
   std::vector<node_id> heard_;
 };
 
-double dot(const vector& a, const vector& b) {
+inline double dot(const vector& a, const vector& b) {
   return std::inner_product(a.begin(), a.end(), b.begin(), 0.0);
 }
 
 /// Takes the constant vector, W's first eigenvector, out of x.
-void deflate(vector& x) {
+inline void deflate(vector& x) {
   const double mean = std::accumulate(x.begin(), x.end(), 0.0) / static_cast<double>(x.size());
   for (double& value : x) value -= mean;
 }
@@ -123,7 +124,7 @@ struct tridiagonal {
 
 /// Lanczos without reorthogonalisation: what it then finds twice does not trouble the largest
 /// value.
-double largest_beside_constant(mixing_matrix& w) {
+inline double largest_beside_constant(mixing_matrix& w) {
   constexpr double settled = 1e-7;
   constexpr double multiplications_max = 5e9;
   const auto steps_max = static_cast<std::size_t>(
@@ -162,15 +163,25 @@ double largest_beside_constant(mixing_matrix& w) {
   return t.largest_eigenvalue();
 }
 
-}  // namespace
+}  // namespace lanczos
 
-double second_eigenvalue(const topology& network, messages::round_number round) {
+/// By which factor one round of averaging with `mixing_weight` shrinks what the members' values
+/// differ from their mean by, at worst: the second largest eigenvalue modulus of the mixing matrix,
+/// members × members. (Of a directed graph the second largest singular value, which is the same for
+/// all graphs made here: their matrices are normal.) 0 for one member and for a mesh.
+///
+/// Lanczos on WᵀW beside the constant vector, until the gap has settled to a relative 1e-7;
+/// deterministic. O(links) a step; steps grow with the inverse root of the gap: tens for random
+/// graphs of any size, 10^4 for a ring of 10,000. Past 5 × 10^9 multiplications it ends with what
+/// it has, which is too small a value.
+inline double second_eigenvalue(const topology& network, messages::round_number round) {
   if (network.members() < 2) return 0;
-  mixing_matrix w(network, round);
-  return std::sqrt(std::clamp(largest_beside_constant(w), 0.0, 1.0));
+  lanczos::mixing_matrix w(network, round);
+  return std::sqrt(std::clamp(lanczos::largest_beside_constant(w), 0.0, 1.0));
 }
 
-double spectral_gap(const topology& network, messages::round_number round) {
+/// 1 - second_eigenvalue(): rounds to agreement grow as its inverse.
+inline double spectral_gap(const topology& network, messages::round_number round) {
   return 1 - second_eigenvalue(network, round);
 }
 
