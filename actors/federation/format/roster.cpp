@@ -78,7 +78,7 @@ bool roster::covers(const roster& other) const {
 }
 
 bool roster::absorb(const roster& other, const messages::identity* authority) {
-  // A site of release 0.3.0 takes only a higher version than its own.
+  // Two documents of one version give way to a third, so that all members end with the same.
   const bool must_outbid =
       authority != nullptr && other.version == version && other.document != document;
   if (covers(other) && other.version <= version && !must_outbid) return false;

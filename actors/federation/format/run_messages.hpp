@@ -11,8 +11,11 @@ namespace starling::actors::federation {
 // What hub and sites tell each other. A reader takes the default for a field that an older release
 // does not send. See docs/protocols/federation.md.
 
-/// Of this release. Release 0.4.0 has 2. Release 0.3.0 sends none, and counts as 1.
+/// Since release 0.5.0. A peer with an earlier one is rejected; one that names none counts as 1.
 inline constexpr int protocol_version = 3;
+/// Follows the name of such a peer.
+inline constexpr const char* outdated_peer_text =
+    "runs a release before 0.5.0; upgrade it to 0.5.0 or later";
 
 /// Milliseconds since 1970.
 using wall_time = std::int64_t;
@@ -49,7 +52,7 @@ struct run_order {
   std::uint64_t attempt = 1;
   names sites;  ///< Those that take part. Chosen when it first runs; later it can only shrink.
   std::map<std::string, json> approvals;
-  std::int64_t resumes = -1;  ///< How often somebody has resumed it; -1: the hub does not count.
+  std::int64_t resumes = -1;  ///< How often somebody has resumed it; -1: stored without a count.
   json stop;                  ///< The hub's signed statement of the latest stop.
   std::map<std::string, json> denials;  ///< The latest that each site's steward has signed.
 
@@ -138,6 +141,7 @@ struct site_offer {
   NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(site_offer, datasets, parallel_runs, protocol,
                                               version, catalogue, projects, record_head)
   bool operator==(const site_offer&) const = default;
+  [[nodiscard]] bool is_outdated() const { return protocol < protocol_version; }
 };
 
 // The messages of a session. Each is a JSON object, which its keys identify.

@@ -44,7 +44,7 @@ struct plan_fields {
 
 /// What a researcher signs. See docs/protocols/federation.md.
 struct run_plan : plan_fields {
-  // These two are written only if they are set, because a site of release 0.3.0 rejects them.
+  // These two are written only if they are set, so that a plan without them keeps its text.
   std::string project;
   std::string started_from;  ///< The run of `start_model_file`, or "file".
 

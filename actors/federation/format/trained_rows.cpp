@@ -19,9 +19,14 @@ names sites_with_trained_rows(const checked_results& results) {
   return found;
 }
 
+namespace {
+
+/// Release 0.3.0 named no version.
 bool is_before_typed_tables(const std::string& version) {
   return version.empty() || version.starts_with("0.4.");
 }
+
+}  // namespace
 
 void label_evaluation_of_old_release(site_result& result) {
   if (!is_before_typed_tables(result.provenance.version)) return;

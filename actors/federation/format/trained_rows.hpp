@@ -12,10 +12,7 @@ bool may_include_trained_rows(const site_result& result);
 /// The sites with such figures. If there is one, the pooled figures are such too.
 names sites_with_trained_rows(const checked_results& results);
 
-/// Whether a site's `version` is that of a release before 0.5.0. Release 0.3.0 names none.
-bool is_before_typed_tables(const std::string& version);
-
-/// Adds the warning that a site before release 0.5.0 does not give for an evaluation.
+/// Adds the warning that a site before release 0.5.0 did not give for a stored evaluation.
 void label_evaluation_of_old_release(site_result& result);
 
 }  // namespace starling::actors::federation

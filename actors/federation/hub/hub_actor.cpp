@@ -331,7 +331,8 @@ class hub_actor : public hub_handle::base {
                                                           : site_offer())
           .update({{"name", name},
                    {"peer", entry.peer},
-                   {"connected", core_.sessions().contains(name)}});
+                   {"connected",
+                    core_.sessions().contains(name) && !queue.is_outdated(entry.peer)}});
     }
     for (const auto& run : queue.runs) {
       if (!run.order.is_active()) continue;

@@ -80,9 +80,7 @@ void hub_core::erase(const deleted_run& run) {
   }
   out_.emplace_back(hub_effects::erase_run{pending});
   for (const auto& [site, receipt] : run.receipts) {
-    const auto offer = queue_.offers.find(sessions_.contains(site) ? sessions_.at(site).peer : "");
-    if (!run.request.is_null() && receipt.is_null() && offer != queue_.offers.end() &&
-        offer->second.protocol >= 2)
+    if (!run.request.is_null() && receipt.is_null() && sessions_.contains(site))
       tell(site, deletion_message{run.request});
   }
 }

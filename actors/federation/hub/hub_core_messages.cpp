@@ -58,21 +58,13 @@ void hub_core::hear(const std::string& site, site_offer offer) {
   require(as_text(offer).size() <= offer_bytes_max, "an offer has at most 512 KiB");
   const auto& peer = sessions_.at(site).peer;
   auto& known = queue_.offers[peer];
-  for (auto& [name, privacy] : offer.datasets) {
-    if (offer.protocol >= 2 || !known.datasets.contains(name) ||
-        known.datasets[name].spent <= privacy.spent)
-      continue;
-    privacy.spent = known.datasets[name].spent;
-    warn(("site " + site)
-             .append(" reports less spent privacy on ")
-             .append(name)
-             .append(" than before; its ledger may have been restored"));
-  }
   if (offer.record_head.is_null()) offer.record_head = known.record_head;
-  queue_.connect(site, offer.parallel_runs);
-  if (known == offer) return;
-  known = std::move(offer);
-  out_.emplace_back(hub_effects::store_offer{peer, known});
+  if (known != offer) {
+    known = std::move(offer);
+    out_.emplace_back(hub_effects::store_offer{peer, known});
+  }
+  if (known.is_outdated()) return drop(site, site + ' ' + outdated_peer_text);
+  queue_.connect(site, known.parallel_runs);
 }
 
 void hub_core::hear(const std::string& site, run_status status) {

@@ -145,14 +145,13 @@ void run_queue::disconnect(const std::string& site) {
   }
 }
 
-bool run_queue::can_go_on_with(const run_record& run, const names& sites) const {
-  const auto takes_fewer_sites = [&](const auto& site) {
-    const auto offer = offers.find(run.plan.peers.at(site));
-    return offer != offers.end() && offer->second.protocol >= 2;
-  };
-  return sites.size() >= run.plan.minimum && run.in_state({site_state::finished}).empty() &&
-         std::ranges::all_of(sites, takes_fewer_sites);
+namespace {
+
+bool can_go_on_with(const run_record& run, const names& sites) {
+  return sites.size() >= run.plan.minimum && run.in_state({site_state::finished}).empty();
 }
+
+}  // namespace
 
 void run_queue::apply(const roster& current) {
   for (auto& run : runs) {
@@ -179,6 +178,7 @@ std::string run_queue::explain(const run_record& run, const names& sites) const 
     const auto status = run.statuses.find(site);
     const bool known = status != run.statuses.end();
     by_reason[known && !status->second.reason.empty()       ? status->second.reason
+              : is_outdated(run.plan.peers.at(site))        ? outdated_peer_text
               : !online_.contains(site)                     ? "offline"
               : !known                                      ? "no answer yet"
               : status->second.state != site_state::running ? "busy with other runs"

@@ -66,6 +66,10 @@ class run_queue {
     online_[site] = parallel_runs;
   }
   void disconnect(const std::string& site);
+  /// Whether the latest offer of this key came from a release that the hub rejects.
+  [[nodiscard]] bool is_outdated(const std::string& peer) const {
+    return offers.contains(peer) && offers.at(peer).is_outdated();
+  }
   /// Ends the runs of researchers that have been removed. Those of a site go on without it, if they
   /// can.
   void apply(const roster& current);
@@ -75,7 +79,6 @@ class run_queue {
  private:
   void try_start(run_record& run, std::map<std::string, std::size_t>& busy, wall_time now);
   void watch(run_record& run, wall_time now) const;
-  [[nodiscard]] bool can_go_on_with(const run_record& run, const names& sites) const;
   [[nodiscard]] std::string explain(const run_record& run, const names& sites) const;
 
   std::map<std::string, std::size_t> online_;

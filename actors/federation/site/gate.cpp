@@ -227,7 +227,7 @@ messages::result<site_result, run_cause> release_result(const run_observer& seen
   }
   if (report.ended_by_budget) warnings.push_back({run_cause::budget_ended_run});
   if (report.has_warnings && !seen.ending)
-    warnings.emplace_back();  // an older wheel writes no events
+    warnings.emplace_back();  // a report that release 0.3.0 has left has no events
   auto figures = report.figures;
   if (auto rounds = figures.extract("rounds")) result.figures.insert(std::move(rounds));
   if (seen.ending && terms.kind == run_kind::client)

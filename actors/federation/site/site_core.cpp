@@ -52,7 +52,7 @@ void site_core::on(site_events::connected joined) {
 
 void site_core::on(site_events::disconnected /*left*/) {
   session_.reset();
-  hub_protocol_ = 0;
+  greeting_ = greeting::awaited;
   for (auto& entry : runs_) {
     entry.second.was_ready = false;
     if (entry.second.plan.kind == run_kind::flower)
@@ -61,6 +61,7 @@ void site_core::on(site_events::disconnected /*left*/) {
 }
 
 void site_core::on(site_events::message_heard& heard) {
+  if (greeting_ == greeting::outdated) return;
   std::visit([this](const auto& message) { hear(message); }, heard.message);
 }
 
@@ -106,8 +107,14 @@ void site_core::hear(const spending_message& spending) {
 }
 
 void site_core::hear(const welcome_message& welcome) {
+  if (welcome.protocol < protocol_version) {
+    greeting_ = greeting::outdated;
+    session_.reset();
+    for (auto& entry : runs_) forget(entry.second);
+    return log(site_level::error, "the hub at " + self_.url + ' ' + outdated_peer_text);
+  }
   log(site_level::info, "connected to " + self_.url + " as " + self_.name);
-  hub_protocol_ = std::max(1, welcome.protocol);
+  greeting_ = greeting::accepted;
   announced_ = welcome.active;
   for (auto& [id, run] : runs_) {
     if (std::ranges::count(welcome.active, id) == 0) forget(run);
@@ -115,10 +122,8 @@ void site_core::hear(const welcome_message& welcome) {
   if (const auto why = rejection_by([&] { record_gap(welcome.record_head); }); !why.empty())
     on(site_events::message_malformed{why});
   // The hub counts a site once it has its offer, and by then it has what the site knows.
-  if (hub_protocol_ >= 2) {
-    for (auto& message : spending_.messages()) send(std::move(message));
-    list_runs();
-  }
+  for (auto& message : spending_.messages()) send(std::move(message));
+  list_runs();
   send(offer_);
   invitation_ = welcome.worker;
   out_.emplace_back(site_effects::take_invitation{has_gap() ? "" : invitation_});
@@ -175,7 +180,7 @@ void site_core::update_offer() {
       spending_message news{{claim.document}};
       spending_.add(std::move(claim));
       store("spending.json", as_text({{"claims", spending_.documents()}}));
-      if (hub_protocol_ >= 2) send(std::move(news));
+      if (is_greeted()) send(std::move(news));
     }
     offer.datasets[name] = {folder_.without_own_budget.contains(name) ? 0 : folder_.budgets[name],
                             is_behind(name) ? std::max(ledger.spent, claimed.spent) : ledger.spent};
@@ -185,7 +190,7 @@ void site_core::update_offer() {
                                    "until `starling site reconcile`");
     }
   }
-  if (std::exchange(offer_, offer) != offer && hub_protocol_ > 0) send(offer);
+  if (std::exchange(offer_, offer) != offer && is_greeted()) send(offer);
 }
 
 void site_core::on(site_events::folder_read& read) {
@@ -213,7 +218,7 @@ void site_core::on(site_events::time_passed /*tick*/) {
     if (has_expired || (run.retry_at != 0 && run.retry_at <= now_)) reconcile(run);
   }
   apply_retention();
-  if (resend_rosters_at_ != 0 && resend_rosters_at_ <= now_ && session_ && hub_protocol_ >= 2) {
+  if (resend_rosters_at_ != 0 && resend_rosters_at_ <= now_ && session_ && is_greeted()) {
     resend_rosters_at_ = now_ + resend_rosters_after;
     for (const auto& document : self_.members.documents()) send(roster_message{{document}});
   }
@@ -262,6 +267,8 @@ json site_core::view() const {
     if (!runs_.contains(one->id) || !runs_.at(one->id).is_ordered) rows.push_back(*one);
   }
   std::string problem = folder_.problem;
+  if (problem.empty() && greeting_ == greeting::outdated)
+    problem = std::string("the hub ") + outdated_peer_text;
   if (problem.empty() && has_gap()) problem = gap_problem;
   for (const auto& entry : folder_.ledgers) {
     if (problem.empty() && is_behind(entry.first))
@@ -271,7 +278,7 @@ json site_core::view() const {
   json all = offer_;
   all.erase("record_head");
   all.update({{"name", self_.name},
-              {"connected", hub_protocol_ > 0},
+              {"connected", is_greeted()},
               {"problem", problem},
               {"rejected", rejected_},
               {"runs", rows}});

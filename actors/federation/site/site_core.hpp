@@ -162,7 +162,9 @@ class site_core {
   std::map<std::string, wall_time> unreturned_;  ///< When to try again to return a result, by run.
   wall_time resend_rosters_at_ = 0;              ///< 0: the hub has all that this site knows.
   std::optional<std::uint64_t> session_;
-  int hub_protocol_ = 0;  ///< 0: the hub has not greeted in this session.
+  enum class greeting : unsigned char { awaited, accepted, outdated };
+  greeting greeting_ = greeting::awaited;  ///< The hub's, in this session.
+  [[nodiscard]] bool is_greeted() const { return greeting_ == greeting::accepted; }
   std::uint64_t tasks_ = 0;
   std::uint64_t rejected_ = 0;
   wall_time erase_again_at_ = 0;

@@ -55,7 +55,7 @@ void site_core::on(const site_events::record_grown& grown) {
       admits_member = admits_member || need.starts_with("member-");
   }
   if (std::exchange(decided_, grown.decided) != decided_) update_offer();
-  if (had_gap && !has_gap() && hub_protocol_ >= 2) {
+  if (had_gap && !has_gap() && is_greeted()) {
     list_runs();
     out_.emplace_back(site_effects::take_invitation{invitation_});
   }
@@ -116,7 +116,7 @@ void site_core::follow_deletion(const std::string& id, const std::string& by) {
 }
 
 void site_core::confirm_deletion(const std::string& id, const json& request) {
-  if (request.is_null() || hub_protocol_ < 3 || unconfirmed_.size() >= offered_results_max) return;
+  if (request.is_null() || !is_greeted() || unconfirmed_.size() >= offered_results_max) return;
   unconfirmed_[id] = request;
   unerased_.insert(id);
 }
@@ -136,7 +136,7 @@ void site_core::apply_retention() {
   for (const auto& id : self_.history.due(folder_.retention, now_)) {
     // After a restart, only the hub knows whether an interrupted run goes on.
     const bool is_over = self_.history.of(id).has_ended() ||
-                         (hub_protocol_ > 0 && std::ranges::count(announced_, id) == 0);
+                         (is_greeted() && std::ranges::count(announced_, id) == 0);
     if (is_over && !runs_.contains(id))
       delete_run(id, {{"by", "policy.retention_days"}, {"reason", ""}});
   }

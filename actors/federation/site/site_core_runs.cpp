@@ -122,7 +122,7 @@ void site_core::report(local_run& run, site_state state, const std::string& reas
   if (state != site_state::failed) status.cause.clear();
   if (state != site_state::denied) status.stop = status.denial = nullptr;
   if (state == site_state::ready && run.order.state == run_state::waiting)
-    run.was_ready = hub_protocol_ > 0;
+    run.was_ready = is_greeted();
   status.is_obstructed = state == site_state::pending && !awaits_approval(run);
   record_status(run);
   if (state != site_state::stopped) send(status);
@@ -181,11 +181,11 @@ bool site_core::is_still_stopped(local_run& run) {
   const auto decided = self_.decisions.find(run.order.id);
   if (decided == self_.decisions.end() || decided->second.stopped_attempt == 0) return false;
   const auto& stop = decided->second.stop;
-  const bool is_counted = !stop.is_null() && run.order.resumes >= 0;
+  const bool is_counted = !stop.is_null();
   if (is_counted ? verified_json("stop 1", stop).at("resumes") < run.order.resumes
                  : decided->second.stopped_attempt < run.order.attempt)
     return false;
-  run.status.stop = is_counted ? stop : json();
+  run.status.stop = stop;
   return true;
 }
 
@@ -353,8 +353,7 @@ void site_core::start(local_run& run) {
     std::ignore = run.plan.signed_by_site("approval 1", site, order.approvals.at(site));
   }
   // An attempt that was ordered before this session may rest on a restored ledger.
-  const bool is_unreconciled =
-      run.known->review.epsilon > 0 && hub_protocol_ != 1 && !run.was_ready;
+  const bool is_unreconciled = run.known->review.epsilon > 0 && !run.was_ready;
   if (record.attempt == order.attempt || is_unreconciled)
     return fail(run, {run_cause::interrupted});
   require(++record.starts <= (run.plan.trains_in_swarm() ? 1000 : 10),

@@ -33,7 +33,7 @@ struct start_record {
 /// What a site remembers of the decisions on a run, in `decisions/ID`.
 struct run_decisions {
   std::uint64_t stopped_attempt = 0;  ///< 0: it was never stopped.
-  json stop;                          ///< The hub's statement; null from release 0.3.0.
+  json stop;                          ///< The hub's statement; null if stored by release 0.3.0.
   wall_time denied = 0;               ///< When the site noticed the steward's latest denial.
   wall_time lifted = 0;               ///< The steward has approved it after the denials up to this.
   bool was_restored = false;          ///< The run has waited because the ledger was behind.

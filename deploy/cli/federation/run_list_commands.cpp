@@ -40,8 +40,7 @@ std::string deletion_text(const std::string& run, const std::map<std::string, bo
   if (!confirmed.empty()) text += "Confirmed by: " + messages::listed(confirmed) + '\n';
   if (!others.empty())
     text += "Not confirmed by: " + messages::listed(others) +
-            "\nA site deletes it once it is connected; repeat this command to see that. Release "
-            "0.4.0 deletes without confirming.\n";
+            "\nA site deletes it once it is connected; repeat this command to see that.\n";
   return text;
 }
 

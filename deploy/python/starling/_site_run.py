@@ -3,7 +3,6 @@ from __future__ import annotations
 
 import importlib
 import json
-import math
 import os
 import pathlib
 import sys
@@ -15,13 +14,6 @@ from starling import _events
 
 def _log(message: str) -> None:
     print(json.dumps({"level": "info", "message": message}, separators=(",", ":")))
-
-
-def _log_round(figures: Mapping[str, Any]) -> None:
-    """A site of release 0.3.0 takes its curve from this line."""
-    loss, accuracy = (math.nan if figures.get(name) is None else figures[name]
-                      for name in ("loss", "accuracy"))
-    _log(f"round {figures['round']}  loss {loss}  accuracy {100 * accuracy} %")
 
 
 def _report_warnings(descriptor: int) -> None:
@@ -40,16 +32,12 @@ def _report_warnings(descriptor: int) -> None:
 def training_options(task: Mapping[str, Any]) -> dict[str, Any]:
     run = pathlib.Path.cwd().parent
     options = {"host": task["host"], "key": task["key"], "report": str(run / "report"),
-               "on_round": _log_round, "on_news": _log}
-    if task.get("resumes") or (run / "checkpoint").exists():
+               "on_news": _log, "events": task["events"],
+               "background_checkpoints": task["checkpoints"], "joint_model": True}
+    if task["resumes"] or (run / "checkpoint").exists():
         options["resume"] = str(run / "checkpoint")
-    if task.get("start_from"):
+    if task["start_from"]:
         options["start_from"] = task["start_from"]
-    if "events" in task:
-        options.update(events=task["events"], background_checkpoints=task["checkpoints"],
-                       joint_model=True)
-    else:
-        options["metrics"] = "127.0.0.1:0"
     return options
 
 
@@ -73,10 +61,11 @@ def _run(task: Mapping[str, Any]) -> None:
 
 
 def main(task: Mapping[str, Any]) -> None:
-    if "events" in task:
-        os.set_inheritable(task["events"], False)
-        _report_warnings(task["events"])
-    with _events.ending_on_error(task.get("events")):
+    if not {"events", "resumes", "start_from"} <= task.keys():
+        sys.exit("the site's program is of a release before 0.5.0; upgrade it to 0.5.0 or later")
+    os.set_inheritable(task["events"], False)
+    _report_warnings(task["events"])
+    with _events.ending_on_error(task["events"]):
         _run(task)
 
 

@@ -10,8 +10,7 @@ namespace {
 
 bool will_confirm_soon(const json& sites, const std::string& name) {
   return std::any_of(sites.begin(), sites.end(), [&](const json& site) {
-    return site.at("name") == name && site.at("connected") == true &&
-           site.value("protocol", 1) >= 3;
+    return site.at("name") == name && site.at("connected") == true;
   });
 }
 

@@ -5,7 +5,6 @@
 
 #include "actors/core/compatibility/swarm_facts.hpp"
 #include "actors/core/swarm/prepare.hpp"
-#include "actors/federation/format/trained_rows.hpp"
 #include "actors/federation/site/grants.hpp"
 #include "actors/workloads/script/script_plug_ins.hpp"
 #include "deploy/experiments/sweep/variations.hpp"
@@ -19,9 +18,6 @@
 #include "messages/text/hexadecimal.hpp"
 #include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
-#include "optimizers/programs/bundled/catalogue.hpp"
-#include "optimizers/programs/graph/passport.hpp"
-#include "optimizers/programs/graph/setting_note.hpp"
 
 namespace starling::deploy::federation {
 
@@ -155,11 +151,10 @@ void choose_sites(const submission& what, const json& known, const roster& membe
               "; see `starling federation sites`");
   for (const auto& site : known) {
     const auto name = site.value("name", "");
-    require(
-        (plan.project.empty() && plan.started_from.empty()) ||
-            std::ranges::count(plan.sites, name) == 0 || site.value("protocol", 1) >= 2 ||
-            site.at("datasets").empty(),
-        name + " or the hub runs release 0.3.0, which has neither projects nor starting models");
+    // A site without data sets may not have sent its offer yet.
+    require(std::ranges::count(plan.sites, name) == 0 || site.at("connected") != true ||
+                site.at("datasets").empty() || !site.get<site_offer>().is_outdated(),
+            name + " or the hub " + outdated_peer_text);
   }
   plan.peers.clear();
   for (const auto& site : plan.sites) {
@@ -168,14 +163,6 @@ void choose_sites(const submission& what, const json& known, const roster& membe
   }
   if (what.minimum > 0) plan.minimum = what.minimum;
   plan.roster_version = members.version;
-}
-
-/// Whether all of the plan's sites have table reader 3, which came with release 0.5.0.
-bool have_typed_reader(const json& known, const run_plan& plan) {
-  return std::none_of(known.begin(), known.end(), [&](const json& site) {
-    return std::ranges::count(plan.sites, site.value("name", "")) > 0 &&
-           !site.at("datasets").empty() && is_before_typed_tables(site.value("version", ""));
-  });
 }
 
 /// Gives the plan its edition's values, as far as its sites and its starting model allow.
@@ -203,22 +190,6 @@ void check_plan(const run_plan& plan) try {
 } catch (const invalid_swarm& error) {
   const std::string text = error.what();
   throw std::invalid_argument(text.starts_with(error.key()) ? text : error.key() + ": " + text);
-}
-
-/// The first site reads the sums, and one of release 0.3.0 would fail only when they have left.
-void check_program(const run_plan& plan, const std::string& bytes, const json& known) {
-  review_masks(plan, bytes);
-  const auto file = programs::read_program(bytes);
-  const bool sits_out = std::ranges::any_of(
-      file.notes, [](const auto& note) { return note.second == programs::sits_out_note; });
-  const bool has_dictionary = programs::origin_of(file).options.contains("variables");
-  for (const auto& site : known) {
-    const bool is_old = site.value("protocol", 1) < 2 && !site.at("datasets").empty();
-    require(site.at("name") != plan.sites.front() || !is_old || (!sits_out && !has_dictionary),
-            "the first site, " + plan.sites.front() +
-                ", or the hub runs release 0.3.0, which has neither "
-                "--sit-out nor dictionaries; with a later hub, name another site first in --sites");
-  }
 }
 
 }  // namespace
@@ -314,17 +285,16 @@ json researcher::sign(const submission& what) {
     for (const auto& value : overrides_of(varied, values)) add_setting(plan, value);
     if (!varied.empty()) plan.label += ' ' + in_words(varied, values);
     choose_sites(what, known.at("sites"), members, plan);
-    resolve_edition_for(have_typed_reader(known.at("sites"), plan) && !starts_untyped, plan);
+    resolve_edition_for(!starts_untyped, plan);
     if (!seen.insert(as_text(plan)).second) plan.nonce = fresh_id();  // a value is given twice
     plans.push_back(signed_json("plan 1", plan, *self_.key));
     const auto signed_plan = run_plan::read(plans.back());
     check_plan(signed_plan);
     if (plan.kind == run_kind::statistics) {
-      check_program(signed_plan,
-                    local.empty()
-                        ? hub_.content(plan.files.begin()->first, plan.files.begin()->second)
-                        : read_file(local.begin()->first),
-                    known.at("sites"));
+      review_masks(signed_plan,
+                   local.empty()
+                       ? hub_.content(plan.files.begin()->first, plan.files.begin()->second)
+                       : read_file(local.begin()->first));
     }
   }
   hub_.upload({}, local);
@@ -348,12 +318,7 @@ json researcher::run(const std::string& id, const std::string& action, const jso
 }
 
 json researcher::runs(const std::multimap<std::string, std::string>& filters) {
-  auto all = hub_.ask("GET", "runs?" + url_query_text(filters)).at("runs");
-  const bool is_filtered = std::ranges::any_of(
-      filters, [](const auto& one) { return one.first != "limit" && !one.second.empty(); });
-  require(!is_filtered || all.empty() || all[0].contains("project"),
-          "a hub of release 0.3.0 cannot filter runs");
-  return all;
+  return hub_.ask("GET", "runs?" + url_query_text(filters)).at("runs");
 }
 
 /// Only the roster can vouch for another's plan: for its signer, or for sites that have accepted

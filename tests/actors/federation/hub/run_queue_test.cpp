@@ -46,6 +46,18 @@ TEST_CASE("federation: researchers take turns") {
   CHECK(order == "slsls");
 }
 
+TEST_CASE("federation: a run that waits for a site of a rejected release says so") {
+  fed::run_queue queue;
+  auto& run = add_ready_run(queue, "lab");
+  for (const auto& [site, peer] : run.plan.peers)
+    queue.offers[peer].protocol = fed::protocol_version - (site == "b" ? 1 : 0);
+  queue.disconnect("b");
+  queue.disconnect("c");
+  queue.step(0);
+  CHECK(run.order.state == fed::run_state::waiting);
+  CHECK(run.reason == "c: offline; b: runs a release before 0.5.0; upgrade it to 0.5.0 or later");
+}
+
 TEST_CASE("federation: a failure is put down to the site where it arose, whoever reports first") {
   fed::run_queue queue;
   auto& run = add_ready_run(queue, "lab");
