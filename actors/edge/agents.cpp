@@ -30,6 +30,9 @@ void agents_need(bool there, const char* key, const std::string& what) {
 }
 
 optimizers::small_mlp model_for_agents(const prepared& out) {
+  agents_need(out.data.train->classes > 0, "data.regression",
+              "classes, and the label is a quantity; if its numbers stand for classes, set "
+              "data.regression: false");
   const auto* dense = dynamic_cast<const optimizers::mlp*>(out.learned.get());
   const auto blocks = out.learned->layout();
   const bool hidden =

@@ -7,7 +7,6 @@
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/typed/reader_choice.hpp"
 #include "optimizers/datasets/typed/site_differences.hpp"
-#include "optimizers/datasets/typed/site_tables.hpp"
 #include "optimizers/datasets/typed/table_notice.hpp"
 
 namespace starling::actors {
@@ -16,8 +15,9 @@ namespace {
 
 schema_failure other_readers(const std::string& typed, const std::string& earlier) {
   return {typed + " reads its table with reader 3, and " + earlier +
-              " with an earlier one\nhint: give all hosts the same swarm.edition and data.reader; "
-              "beside release 0.4.0, set data.reader: 2",
+              " with an earlier one\nhint: for a new training, upgrade all hosts, or set "
+              "data.reader: 3 on those of release 0.5.0; a run that began with an earlier reader "
+              "continues from each host's checkpoint (--resume)",
           {run_cause::bad_setting, "data.reader"}};
 }
 
@@ -49,7 +49,7 @@ messages::result<std::optional<optimizers::data_split>, schema_failure> typed_ex
     optimizers::typed_site* own, bool has_table, const dataset::csv& options, std::uint64_t seed) {
   using examples = std::optional<optimizers::data_split>;
   std::vector<optimizers::site_profile> profiles;
-  std::string typed = optimizers::needs_typed_reader(options) ? "this host" : "", earlier;
+  std::string typed, earlier;
   for (const auto& notice : said.all) {
     const auto host = "host " + authors[notice.host];
     auto parts = optimizers::parts_of_notice(notice.content);
@@ -58,11 +58,22 @@ messages::result<std::optional<optimizers::data_split>, schema_failure> typed_ex
     if (!parts->profile) earlier = host;
     if (parts->profile) profiles.push_back({authors[notice.host], *std::move(parts->profile)});
   }
-  if (!earlier.empty() && !typed.empty()) return messages::failure{other_readers(typed, earlier)};
-  if (!earlier.empty()) return examples();
-  auto decided = optimizers::choose_schema(profiles, !typed.empty(), options, seed);
-  if (!decided) return messages::failure{schema_failure{decided.error()}};
-  if (!*decided) return examples();
+  // The notices alone decide, for this host may have had no say: it may be a guest, have no nodes,
+  // or return to a run that is under way.
+  const bool is_required = !typed.empty() || options.schema;
+  if (optimizers::needs_typed_reader(options)) typed = "this host";
+  const auto untyped = [&](const std::string& who) -> messages::result<examples, schema_failure> {
+    if (typed.empty()) return examples();
+    return messages::failure{other_readers(typed, who)};
+  };
+  if (!earlier.empty()) return untyped(earlier);
+  auto decided = optimizers::decide_schema(profiles, options, seed);
+  if (!decided && is_required) return messages::failure{schema_failure{decided.error()}};
+  if (!is_required) {
+    auto why = decided ? optimizers::why_typed_reader(profiles, *decided->schema) : std::nullopt;
+    if (!why) return untyped("the run");
+    decided->remarks.push_back(*std::move(why));
+  }
   if (has_table && own == nullptr) return messages::failure{other_readers("the run", "this host")};
   std::vector<optimizers::typed_site> sites;
   if (own != nullptr) sites.push_back(std::move(*own));
@@ -71,17 +82,16 @@ messages::result<std::optional<optimizers::data_split>, schema_failure> typed_ex
     return one.table.columns == sites.front().told.table.columns;
   };
   if (options.schema) {  // each host warns of how its own table departs from an inherited schema
-    std::erase_if((*decided)->remarks,
-                  [&](const auto& one) { return (*decided)->causes.contains(one); });
-    (*decided)->causes.clear();
+    std::erase_if(decided->remarks, [&](const auto& one) { return decided->causes.contains(one); });
+    decided->causes.clear();
   }
   if (!sites.empty() && (options.schema || std::ranges::none_of(profiles, is_own))) {
     auto agreed = options;
-    agreed.schema = (*decided)->schema;
-    optimizers::note_departures({&sites.front().told, 1}, agreed, (*decided)->remarks,
-                                (*decided)->causes);
+    agreed.schema = decided->schema;
+    optimizers::note_departures({&sites.front().told, 1}, agreed, decided->remarks,
+                                decided->causes);
   }
-  auto made = optimizers::make_typed_examples(std::move(sites), **std::move(decided));
+  auto made = optimizers::make_typed_examples(std::move(sites), *std::move(decided));
   if (!made) return messages::failure{schema_failure{to_string(made.error()), made.error().why}};
   return examples(*std::move(made));
 }

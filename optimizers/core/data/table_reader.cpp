@@ -101,12 +101,10 @@ std::string unknown_reader_error(const std::string& stored, const std::string& c
 
 std::string other_reader_error(const std::string& host, reader_version theirs,
                                const std::string& column) {
-  return "host " + host +
-         (theirs == reader_version::unspecified ? " does not report its table reader"
-                                                : " has table reader " + reader_text(theirs)) +
+  return "host " + host + " has table reader " + reader_text(theirs) +
          ", and the readers differ in " + column_or_table(column) +
-         "\nhint: give all hosts the same, with --set data.reader=1 (as 0.3.0 reads) or --set "
-         "data.reader=2";
+         "\nhint: give all hosts the same starting model or data.reader; a site's is the key "
+         "reader of its data set in site.yaml";
 }
 
 std::string inferred_reader_remark(reader_version version, const std::string& column) {

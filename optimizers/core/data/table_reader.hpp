@@ -50,7 +50,6 @@ std::string unknown_reader_error(const std::string& stored, const std::string& c
 inline attribution unknown_reader_cause() {
   return {run_cause::bad_setting, "data.reader"};
 }
-/// `theirs`: unspecified where it is not known.
 std::string other_reader_error(const std::string& host, reader_version theirs,
                                const std::string& column);
 std::string inferred_reader_remark(reader_version version, const std::string& column);

@@ -166,23 +166,6 @@ bool is_named_like_group(std::string_view name) {
          std::ranges::count(people, small) > 0;
 }
 
-bool may_be_misread(const table_values& table, const column_roles& roles, bool regression) {
-  for (std::size_t i = 0; i < table.columns.size(); ++i) {
-    const auto& column = table.columns[i];
-    if (i != roles.label && !column.chosen && is_named_like_group(column.name) &&
-        roles.uses[i] != column_use::row_counter &&
-        (column.book.full() || different(table, i) < column.filled))
-      return true;
-  }
-  const auto& label = table.columns[roles.label];
-  if (regression) return false;
-  if (label.words) return std::ranges::any_of(label.book.words(), is_missing);
-  const auto cells = sorted_cells(table, roles.label);
-  return label.is_padded || !label.unit.empty() || std::ranges::any_of(cells, [](float x) {
-           return std::abs(x) >= 1e5F || x != std::floor(x);
-         });
-}
-
 result<column_roles, table_fault> assign_roles(const table_values& table,
                                                const column_choice& choice, bool regression,
                                                table_scope scope) {

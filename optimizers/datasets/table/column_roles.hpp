@@ -50,7 +50,4 @@ messages::result<column_roles, table_fault> assign_roles(const table_values& tab
                                                          bool regression,
                                                          table_scope scope = table_scope::whole);
 
-/// Whether reader 3 may find that the classes lose their texts here, or that rows belong together.
-bool may_be_misread(const table_values& table, const column_roles& roles, bool regression);
-
 }  // namespace starling::optimizers

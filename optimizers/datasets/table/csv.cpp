@@ -110,22 +110,6 @@ table_summary summary_of_roles(const table_values& table, const column_roles& ro
   return out;
 }
 
-/// Where reader 3 would make numbers of dates, keep a year, or pool rare categories.
-bool is_better_typed(const table_values& table, const column_roles& roles) {
-  for (std::size_t i = 0; i < table.columns.size(); ++i) {
-    const auto& column = table.columns[i];
-    const auto& word = column.first_word;
-    const bool is_date = column.words && word.size() >= 10 && word[4] == '-' && word[7] == '-';
-    const auto words = column.book.words().size();
-    const bool is_year = roles.uses[i] == column_use::row_counter && table.at(0, i) > 1 &&
-                         !is_named_like_key(column.name);
-    const bool has_many =
-        words > category_words_max && 2 * words <= column.filled && !column.book.full();
-    if (i != roles.label && !column.chosen && (is_date || is_year || has_many)) return true;
-  }
-  return false;
-}
-
 result<site_table, data_error> read_table_part(std::string bytes,
                                                const starling::dataset::csv& options,
                                                std::uint64_t seed, table_scope scope) {
@@ -146,32 +130,19 @@ result<site_table, data_error> read_table_part(std::string bytes,
   roles->remarks.insert(roles->remarks.begin(), summary(*table, *roles, options, *out->train));
   out->causes.merge(table->causes);
   out->remarks.insert(out->remarks.begin(), roles->remarks.begin(), roles->remarks.end());
-  if (scope == table_scope::whole && options.reader == reader_version::unspecified &&
-      is_better_typed(table->values, *roles)) {
-    out->remarks.emplace_back(
-        "swarm.edition: 2 makes better use of dates, years and columns with many categories");
-  }
   out->table = std::make_shared<const table_summary>(
       summary_of_roles(table->values, *roles, options, out->train->classes));
-  return site_table{
-      *std::move(out), std::move(roles->constants), !table->choice.label,
-      has_total_row(table->values, *roles, options),
-      scope == table_scope::whole && may_be_misread(table->values, *roles, options.regression)};
+  return site_table{*std::move(out), std::move(roles->constants), !table->choice.label,
+                    has_total_row(table->values, *roles, options)};
 }
 
 }  // namespace
 
 result<data_split, data_error> read_csv(std::string bytes, const starling::dataset::csv& options,
                                         std::uint64_t seed) {
-  auto read = read_whole_table(std::move(bytes), options, seed);
+  auto read = read_table_part(std::move(bytes), options, seed, table_scope::whole);
   if (!read) return failure{read.error()};
   return std::move(read->examples);
-}
-
-result<site_table, data_error> read_whole_table(std::string bytes,
-                                                const starling::dataset::csv& options,
-                                                std::uint64_t seed) {
-  return read_table_part(std::move(bytes), options, seed, table_scope::whole);
 }
 
 result<site_table, data_error> read_site_table(std::string bytes,

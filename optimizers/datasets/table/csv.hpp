@@ -19,7 +19,7 @@ namespace starling::optimizers {
 messages::result<data_split, data_error> load_csv(const starling::dataset::csv& options,
                                                   std::uint64_t seed);
 
-/// The same for the bytes of an unpacked file.
+/// The same for the bytes of an unpacked file. Both have the rules of readers 1 and 2 only.
 messages::result<data_split, data_error> read_csv(std::string bytes,
                                                   const starling::dataset::csv& options,
                                                   std::uint64_t seed);
@@ -30,13 +30,7 @@ struct site_table {
   std::vector<std::string> constants{};  ///< "sex=f": left out here, as all rows have that word.
   bool label_is_guessed = false;         ///< Neither the user nor its name made it the label.
   bool ends_in_total = false;            ///< The last row adds up the others and is no example.
-  bool may_be_misread = false;           ///< See the function of that name.
 };
-
-/// As `read_csv`. Like it, this has the rules of readers 1 and 2; `load` has those of all.
-messages::result<site_table, data_error> read_whole_table(std::string bytes,
-                                                          const starling::dataset::csv& options,
-                                                          std::uint64_t seed);
 
 /// As `read_csv`, but all rows may have the same class: other sites have the others.
 messages::result<site_table, data_error> read_site_table(std::string bytes,

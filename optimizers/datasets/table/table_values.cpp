@@ -161,7 +161,6 @@ class value_reader {
     if (number) {
       state.beyond_booleans = state.beyond_booleans || (*number != 0 && *number != 1);
       ++state.numbers;
-      column.is_padded = column.is_padded || (field[0] == '0' && *number >= 1);
       column.counts = column.counts && *number == std::floor(*number) &&
                       (state.numbers == 1 || *number == state.last + 1);
       state.last = *number;

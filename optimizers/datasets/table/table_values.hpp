@@ -27,8 +27,7 @@ struct table_column {
   std::size_t filled = 0;
   std::string first_word{};  ///< The first filled cell that is no number.
   word_book book{};
-  std::string unit{};      ///< Written beside its numbers, as in "50 kg".
-  bool is_padded = false;  ///< A number begins with a needless 0.
+  std::string unit{};  ///< Written beside its numbers, as in "50 kg".
 };
 
 /// A table in memory.

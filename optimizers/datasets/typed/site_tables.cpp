@@ -6,7 +6,6 @@
 #include "optimizers/core/data/split.hpp"
 #include "optimizers/core/data/table_summary.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
-#include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/typed/reader_choice.hpp"
 
@@ -74,20 +73,46 @@ void split_off_rows(data_split& data, double share, table_summary& summary) {
   data.validation = std::move(validation);
 }
 
-messages::result<data_split, data_error> load_typed_table(const starling::dataset::csv& options,
-                                                          std::uint64_t seed,
-                                                          std::optional<std::string> bytes,
-                                                          std::optional<data_split> untyped) {
-  auto site = read_typed_site("", options, std::move(bytes));
-  if (!site && untyped) return *std::move(untyped);
-  if (!site) return messages::failure{site.error()};
-  auto decided = choose_schema({&site->told, 1}, !untyped, options, seed);
-  if (!decided) return messages::failure{error_of_sites(options, decided.error(), true)};
-  if (!*decided) return *std::move(untyped);
-  untyped.reset();
+starling::dataset::csv options_of_member(starling::dataset::csv options,
+                                         const member_table& table) {
+  options.path = table.path;
+  options.columns.insert(options.columns.end(), table.columns.begin(), table.columns.end());
+  return options;
+}
+
+/// `is_whole`: the only table is that of all nodes.
+messages::result<data_split, data_error> load_typed_tables(const std::vector<member_table>& tables,
+                                                           const starling::dataset::csv& options,
+                                                           std::uint64_t seed, bool is_whole) {
   std::vector<typed_site> sites;
-  sites.push_back(*std::move(site));
-  return make_typed_examples(std::move(sites), **std::move(decided));
+  std::vector<site_profile> profiles;
+  for (const auto& table : tables) {
+    auto site = read_typed_site(table.name, options_of_member(options, table));
+    if (!site) return messages::failure{site.error()};
+    profiles.push_back(sites.emplace_back(*std::move(site)).told);
+  }
+  auto decided = decide_schema(profiles, options, seed);
+  if (!decided) return messages::failure{error_of_sites(options, decided.error(), is_whole)};
+  return make_typed_examples(std::move(sites), *std::move(decided));
+}
+
+messages::result<data_split, data_error> load_untyped_tables(
+    const std::vector<member_table>& tables, const starling::dataset::csv& options,
+    std::uint64_t seed, bool split_by_file_name) {
+  if (auto wrong = keys_of_typed_reader(options)) return messages::failure{*std::move(wrong)};
+  std::vector<own_table> sites;
+  std::vector<member_schema> told;
+  for (const auto& table : tables) {
+    auto site = read_own_table(table.name, options_of_member(options, table),
+                               split_seed(seed, table.path, split_by_file_name));
+    if (!site) return messages::failure{site.error()};
+    told.push_back(sites.emplace_back(*std::move(site)).told);
+  }
+  auto joint = agree(told, options.scale);
+  if (!joint) return messages::failure{error_of_sites(options, joint.error(), false)};
+  auto out = fit_own_tables(std::move(sites), *std::move(joint));
+  if (out) complete_untyped(*out, options);
+  return out;
 }
 
 }  // namespace
@@ -114,21 +139,6 @@ messages::result<site_reading, data_error> read_site(std::string name,
   return out;
 }
 
-messages::result<std::optional<decided_schema>, std::string> choose_schema(
-    std::span<const site_profile> profiles, bool is_required, const starling::dataset::csv& options,
-    std::uint64_t seed) {
-  using chosen = std::optional<decided_schema>;
-  auto decided = decide_schema(profiles, options, seed);
-  if (!decided && is_required) return messages::failure{decided.error()};
-  if (!decided) return chosen();
-  if (!is_required) {
-    auto why = why_typed_reader(profiles, *decided->schema);
-    if (!why) return chosen();
-    decided->remarks.push_back(*std::move(why));
-  }
-  return chosen(*std::move(decided));
-}
-
 void complete_untyped(data_split& data, const starling::dataset::csv& options) {
   auto summary =
       data.table ? *data.table : table_summary{data.train->name, columns_of_names(*data.train)};
@@ -142,54 +152,21 @@ void complete_untyped(data_split& data, const starling::dataset::csv& options) {
 
 messages::result<data_split, data_error> load_table(const starling::dataset::csv& options,
                                                     std::uint64_t seed) {
-  if (needs_typed_reader(options)) return load_typed_table(options, seed, {}, {});
+  if (needs_typed_reader(options))
+    return load_typed_tables({{"", options.path}}, options, seed, true);
   if (auto wrong = keys_of_typed_reader(options)) return messages::failure{*std::move(wrong)};
-  auto bytes = read_table_bytes(options.path, options.reader);
-  if (!bytes) {
-    const auto& wrong = bytes.error();
-    return messages::failure{data_error{options.path.string(), 0, wrong.expected, wrong.found,
-                                        data_error::place::line, wrong.why}};
-  }
-  // A pipe can be read only once.
-  std::error_code unknown;
-  auto kept = is_regular_file(options.path, unknown) ? std::nullopt : std::optional(*bytes);
-  auto read = read_whole_table(*std::move(bytes), options, seed);
-  if (!read) return messages::failure{read.error()};
-  complete_untyped(read->examples, options);
-  if (!read->may_be_misread || !may_change_reader(options)) return std::move(read->examples);
-  return load_typed_table(options, seed, std::move(kept), std::move(read->examples));
+  auto out = load_csv(options, seed);
+  if (out) complete_untyped(*out, options);
+  return out;
 }
 
 messages::result<data_split, data_error> load_member_tables(const std::vector<member_table>& tables,
                                                             const starling::dataset::csv& options,
                                                             std::uint64_t seed,
                                                             bool split_by_file_name) {
-  std::vector<own_table> by_names;
-  std::vector<member_schema> told;
-  std::vector<typed_site> typed;
-  std::vector<site_profile> profiles;
-  for (const auto& table : tables) {
-    auto own = options;
-    own.path = table.path;
-    own.columns.insert(own.columns.end(), table.columns.begin(), table.columns.end());
-    auto read = read_site(table.name, own, split_seed(seed, own.path, split_by_file_name));
-    if (!read) return messages::failure{read.error()};
-    if (read->by_names) told.push_back(by_names.emplace_back(*std::move(read->by_names)).told);
-    if (read->typed) profiles.push_back(typed.emplace_back(*std::move(read->typed)).told);
-  }
-  if (profiles.size() < tables.size()) profiles.clear();
-  auto decided = choose_schema(profiles, by_names.empty(), options, seed);
-  if (!decided) return messages::failure{error_of_sites(options, decided.error(), false)};
-  const auto load = [&]() -> messages::result<data_split, data_error> {
-    if (*decided) return make_typed_examples(std::move(typed), **std::move(decided));
-    typed.clear();
-    auto joint = agree(told, options.scale);
-    if (!joint) return messages::failure{error_of_sites(options, joint.error(), false)};
-    auto out = fit_own_tables(std::move(by_names), *std::move(joint));
-    if (out) complete_untyped(*out, options);
-    return out;
-  };
-  auto out = load();
+  auto out = needs_typed_reader(options)
+                 ? load_typed_tables(tables, options, seed, false)
+                 : load_untyped_tables(tables, options, seed, split_by_file_name);
   for (std::size_t i = 0; out && i < tables.size(); ++i) out->members[i].nodes = tables[i].nodes;
   return out;
 }
