@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25...4.4)
+cmake_minimum_required(VERSION 4.4)
 if(SKBUILD)  # before project() looks for a compiler
   include(cmake/StarlingSystemPackages.cmake)
 endif()
@@ -29,6 +29,10 @@ option(STARLING_FEDERATION "Build the hub and the sites of a standing federation
 option(STARLING_ROS "Build the ROS 2 bridge, with Cyclone DDS" ON)
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
+include(StarlingCompiler)
+if(starling_compiler_fault)
+  message(FATAL_ERROR "${starling_compiler_fault}")
+endif()
 include(StarlingBuild)
 include(StarlingLibrary)
 
@@ -57,6 +61,11 @@ if(STARLING_SHELLS)
   find_package(OpenSSL REQUIRED)
 endif()
 include(StarlingOptional)
+
+if(STARLING_SHELLS)  # a correction of CAF, where the applications of the library find it first
+  configure_file(cmake/init_fun_factory.hpp include/starling/caf/detail/init_fun_factory.hpp
+    COPYONLY)
+endif()
 
 add_subdirectory(messages)
 add_subdirectory(transports)

@@ -1,6 +1,6 @@
 # Run by `cmake --install`: the headers in `ahead` and all that they include go from `sources` to
 # `include_folder`, and `gcc`, if there is one, precompiles the front.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 cmake_path(ABSOLUTE_PATH include_folder BASE_DIRECTORY "${CMAKE_INSTALL_PREFIX}")
 set(installed "")
 while(ahead)

@@ -2,7 +2,7 @@
 # their names may be the same; the headers that they include come first, outside of those.
 # If each defines the function `entry`, that becomes entry_of_STEM, and is registered with
 # tests/support/entry_points.hpp.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 cmake_path(GET unit PARENT_PATH folder)
 set(includes "")
 set(bodies "")

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Which Debian packages are inside the program and the library, as CycloneDX 1.5.
 
 Usage: bill_of_materials.py NAME VERSION BUILD_FOLDER >FILE

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Completes the files that cpack has staged, before it packs them.
 
 Usage: bundle.py licences BUILD DOCUMENTATION_DIRECTORY

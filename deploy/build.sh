@@ -4,6 +4,7 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source deploy/packages.sh
 
+require_toolchains c++ cmake
 install_missing "${packages_build[@]}"
 configure_optimised
 build release starling

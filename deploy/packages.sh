@@ -1,10 +1,11 @@
 # shellcheck shell=bash disable=SC2034
-# The packages of Debian 12 and 13 that Starling needs, and the steps that every script starts with.
+# The toolchains and the packages of Debian 12 and 13 that Starling needs, and the steps that every
+# script starts with.
 # Sourced by scripts here and in tests/; the caller is in the root of the repository.
 
 # What the program and the library are built with: all that quickstart.sh installs. `pip install`
 # needs the first two lists, and brings CMake and Ninja itself.
-packages_compiler=(g++ pkg-config)
+packages_compiler=(binutils libc6-dev pkg-config)
 packages_libraries=(
   libcaf-dev libarmadillo-dev libopenblas-dev libhwy-dev libsodium-dev libssl-dev zlib1g-dev
   libutf8proc-dev libexpat1-dev libzip-dev
@@ -18,39 +19,90 @@ packages_optional=(
 )
 packages_quick=(clang-22 llvm-22 lld-22)  # they halve the time of the quick build
 packages_build=(
-  "${packages_compiler[@]}" cmake ninja-build ccache "${packages_libraries[@]}"
+  "${packages_compiler[@]}" ninja-build ccache "${packages_libraries[@]}"
   "${packages_optional[@]}" cyclonedds-dev cyclonedds-tools
 )
-packages_python=(python3-dev python3-numpy python3-venv ca-certificates)  # of the Python package
 packages_firmware=(  # the images, and what runs them
-  cmake ninja-build python3 dpkg-dev libsodium-dev
+  ninja-build dpkg-dev libsodium-dev
   gcc-arm-none-eabi libnewlib-arm-none-eabi libstdc++-arm-none-eabi-dev qemu-system-arm
 )
 packages_firmware_riscv=(gcc-riscv64-unknown-elf picolibc-riscv64-unknown-elf qemu-system-misc)
 # What the default test suite needs besides; tests/groups.sh has the packages of each group.
 packages_test=(
-  doctest-dev doxygen python3 prometheus openssl nodejs spin bubblewrap
-  libonnx-testdata python3-onnx python3-pil python3-cryptography python3-yaml libreadstat1
+  doctest-dev doxygen prometheus openssl spin gcc bubblewrap libonnx-testdata libreadstat1 git
+  clang-format-22
 )
-packages_package=(dpkg-dev file patchelf python3)
-packages_lint=(git python3 shellcheck flake8)  # and ESLint from npm, mypy from PyPI
-
-# debian_codename: prints the codename of this system's release, such as bookworm.
-debian_codename() { sed -n 's/^VERSION_CODENAME=//p' /etc/os-release; }
-
-# The formatting, and the WebAssembly of the job examples, are those of clang 14, which Debian 13
-# does not have. There, the checks that need it are skipped by name.
+packages_package=(dpkg-dev file patchelf)
 packages_clang=(clang-22 clang-tidy-22)
-has_clang_14=
-if [ "$(debian_codename)" != trixie ]; then
-  has_clang_14=yes
-  packages_test+=(clang-format-14)
-fi
+packages_lint=(shellcheck)  # and ESLint from npm, flake8 and mypy from PyPI
 
 # The program without tests and examples, which need more packages.
 options_program=(-DSTARLING_TESTS=OFF -DSTARLING_EXAMPLES=OFF)
 
 say() { printf '== %s\n' "$*" >&2; }
+
+# find_python: prints the interpreter for tests and tools: that of .python-version, or else another
+# from 3.12. A version manager's shim may exist and not run, so each is tried.
+find_python() {
+  local name
+  for name in "python$(<.python-version)" python3 python3.{15..12}; do
+    "$name" -c 'import os, sys
+sys.exit(1) if sys.version_info < (3, 12) else print(os.path.realpath(sys.executable))' \
+      2>/dev/null && return
+  done
+  return 1
+}
+
+# at_least VERSION MINIMUM
+at_least() { [ -n "$1" ] && printf '%s\n' "$2" "$1" | sort --version-sort --check=quiet; }
+
+# missing_toolchain c++|cmake|node|python: prints what is needed, what was found and where to get
+# it; nothing if it is there.
+missing_toolchain() {
+  local found compiler
+  case $1 in
+    c++)
+      read -ra compiler <<<"${CXX:-c++}"
+      found=$("${compiler[@]}" -dM -E -x c++ /dev/null 2>/dev/null | awk '
+        $2 == "__GNUC__" { gcc = $3 } $2 == "__clang_major__" { clang = $3 }
+        END { if (gcc) print clang ? "clang " clang : "GCC " gcc }') || true
+      case $found in
+        GCC*) at_least "${found#* }" 16 && return ;;
+        clang*) at_least "${found#* }" 22 && return ;;
+      esac
+      echo "GCC 16, or clang 22 with GCC 16's library (${compiler[*]} is ${found:-not on PATH}):" \
+        "from gcc.gnu.org, or conda-forge's gxx_impl_linux-64"
+      ;;
+    cmake)
+      found=$(cmake --version 2>/dev/null | sed -n 's/^cmake version //p') || true
+      at_least "$found" 4.4 ||
+        echo "CMake 4.4 (cmake is ${found:-not on PATH}): from cmake.org, or conda-forge's cmake"
+      ;;
+    node)
+      found=$(node --version 2>/dev/null) || true
+      at_least "${found#v}" 26 && command -v npm >/dev/null ||
+        echo "Node.js 26 with npm (node is ${found:-not on PATH}): from nodejs.org, or" \
+          "conda-forge's nodejs"
+      ;;
+    python)
+      found=$(python3 --version 2>/dev/null) || true
+      find_python >/dev/null ||
+        echo "Python 3.12 or later (python3 is ${found:-not on PATH}): from python.org, or" \
+          "conda-forge's python"
+      ;;
+  esac
+}
+
+# require_toolchains NAME…: fails, and names each that is missing or too old. apt does not have them.
+require_toolchains() {
+  local name missing
+  missing=$(for name in "$@"; do missing_toolchain "$name"; done)
+  [ -n "$missing" ] || return 0
+  say 'install these toolchains, then run this again:'
+  echo "   ${missing//$'\n'/$'\n'   }" >&2
+  say 'docs/guides/installing.md has the commands, under "Toolchains"'
+  return 1
+}
 
 # missing_packages PACKAGE…: prints those that are not installed, one a line.
 missing_packages() {
@@ -89,6 +141,21 @@ install_missing() {
   # A new machine may be busy with its first upgrades.
   "${as_root[@]}" apt-get -qq -o DPkg::Lock::Timeout=600 install --yes --no-install-recommends \
     "${missing[@]}" >&2
+}
+
+# complete_python: Debian 13's own Python is new enough, but comes without its headers and venv.
+complete_python() {
+  local python
+  python=$(find_python)
+  [[ $python != /usr/bin/* ]] || install_missing "${python##*/}"-{dev,venv}
+  install_missing ca-certificates
+}
+
+# use_python: makes `python3` that of find_python, with the default suite's libraries.
+use_python() {
+  local environment
+  environment=$(deploy/environment.sh tests/python/requirements/newest.txt)
+  export PATH=$environment/bin:$PATH
 }
 
 # configure PRESET [-DOPTION=VALUE]…: once, and again where an option has another value there.
@@ -147,15 +214,4 @@ build_program() {
 configure_optimised() {
   [ -f build/release/build.ninja ] || configure release "${options_program[@]}"
   configure release -DSTARLING_QUICK=OFF -DCMAKE_BUILD_TYPE=Release
-}
-
-# use_debian_compiler: for build/release, before it is configured for packages. The machines that
-# install them have Debian's C++ library, and not that of a newer compiler.
-use_debian_compiler() {
-  local cache=build/release/CMakeCache.txt debian='(/usr)?/(bin|lib)/'
-  [[ $(command -v "${CXX:-c++}") =~ ^$debian ]] || export CC=/usr/bin/cc CXX=/usr/bin/c++
-  if [ -f $cache ] && ! grep -qE "^CMAKE_CXX_COMPILER:[A-Z]*=$debian" $cache; then
-    say "packages need Debian's compiler, so build/release is configured anew"
-    rm -rf $cache build/release/{CMakeFiles,build.ninja}
-  fi
 }

@@ -31,6 +31,7 @@ Next:
 END
 }
 
+require_toolchains c++ cmake
 install_missing "${packages_build[@]}" "${packages_quick[@]}"
 report=(--report runs/quickstart)
 [[ " $* " != *" --report"* ]] || report=()

@@ -12,7 +12,8 @@ if [ -n "$(ls -A "$site" 2>/dev/null)" ] && [ ! -f "$site/starling.css" ]; then
   say "$site is not empty and holds no earlier site: name a new or empty directory"
   exit 2
 fi
-install_missing doxygen python3-venv ca-certificates
+require_toolchains python
+install_missing doxygen
 environment=$(deploy/environment.sh docs/site/site.txt)
 
 reference=$(mktemp -d)

@@ -48,3 +48,4 @@ foreach(folder IN ITEMS deploy simulation architecture integration python fuzz f
     add_subdirectory(${folder})
   endif()
 endforeach()
+include(environments.cmake)

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# Which code is new. Sourced by tests/lint.sh and .ci/run, in the root of the repository.
+# Which code is new. Sourced by the linters and .ci/run, in the root of the repository.
 
-# The last commit before clang-tidy's findings failed CI; its code is not new.
-checks_begin_after=ceebae4
+# The last commit that an earlier clang-format laid out; its code is not new.
+checks_begin_after=d02e95c8
 
 # Prints the commit after which code is new: where the branch left origin/main, or, on main itself,
 # the last commit that is a day older than HEAD.

@@ -47,25 +47,23 @@ group_order() {
 
 # CI always runs the first two.
 group slow 16 . ''
-group shipped 8 . "curl iproute2 python3-torch ${packages_package[*]}"
+group shipped 8 . "curl iproute2 ${packages_package[*]}"
 python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/.*/(task|calls))/'
 python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
-group python 3 "$python_paths" \
-  "$(echo python3-{pytest,pandas,sklearn,torch,nbconvert,ipykernel,matplotlib})"
+group python 3 "$python_paths" ''
 group pytorch 35 "$python_paths|/scripts?/|^optimizers/(networks|datasets/text)/|^examples/gpt2/" ''
 group programs 6 \
   '^(tests/)?(optimizers/(programs|onnx)|actors/program)/|/programs/|/sources/|study' \
-  "chromium libreadstat1 postgresql $(echo r-cran-{survival,haven,mass,sandwich} \
-    python3-{statsmodels,sklearn,xgboost,onnx})"
+  "chromium libreadstat1 postgresql $(echo r-cran-{survival,haven,mass,sandwich})"
 group knowledge 4 \
   '^(tests/)?(actors/network/peer|optimizers/(vectors|onnx)|deploy/javascript)/|/knowledge/' \
-  'chromium iproute2 python3-venv'
+  'chromium iproute2'
 group wheel 17 \
   '^(pyproject|cmake/|CMake|deploy/(python/|(environment|packages)\.sh)|tests/python/wheel/)' \
-  git
+  "${packages_package[*]}"
 group torch 2 \
   '^optimizers/.*/(torch|models|gradient)/|/torch_test' \
-  'libtorch-dev python3-torch' \
+  'libtorch-dev' \
   -DSTARLING_TORCH=ON
 group devices 1 \
   '^(tests/)?optimizers/.*/(devices|kernels)/' \
@@ -75,11 +73,10 @@ group formal 2 \
   ''
 group serve 5 \
   '^actors/jobs/|^deploy/(server|jobs|systemd|monitoring|containers)/|/(serve|schedulers|http)/' \
-  "curl chromium strace systemd ${has_clang_14:+clang-14 lld-14}"
+  'curl chromium strace systemd'
 group toolchains 5 \
   '^actors/jobs/sandbox/|^deploy/server/|^examples/jobs/|^docs/guides/tasks|/integration/serve/' \
-  "emscripten rustc libstd-rust-dev-wasm32 nginx-light python3-venv curl \
-    ${has_clang_14:+clang-14 lld-14}"
+  'emscripten rustc libstd-rust-dev-wasm32 nginx-light curl'
 group federation 9 \
   'federation|^deploy/(monitoring|server/live)/|/_site_run|/_isolation/' \
   'chromium iproute2 nftables nginx-light systemd systemd-container tinyproxy-bin'
@@ -88,7 +85,7 @@ group ssh 2 \
   'openssh-client openssh-server iproute2'
 group clusters 30 \
   '^deploy/(fleet|cli/fleet|containers|monitoring)/|^actors/metrics/|/integration/clusters/' \
-  "slurmctld slurmd slurm-client munge catatonit iproute2 iptables procps python3-torch \
+  "slurmctld slurmd slurm-client munge catatonit iproute2 iptables procps \
     mmdebstrap buildah runc containerd containernetworking-plugins ${packages_package[*]}"
 network_paths='^(transports|actors/network/host)/|/(nat|network|listening)_test|/emulated_network'
 group network 14 \
@@ -97,14 +94,14 @@ group network 14 \
 firmware_paths='firmware|c_agent|anywhere|/gateway/'
 group firmware 15 \
   "$firmware_paths|^(messages|transports/(radio|framing)|optimizers/embedded|actors/edge)/" \
-  "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack \
+  "${packages_firmware[*]} mosquitto libmosquitto1 \
 libmsgpack-dev iproute2 ${packages_firmware_riscv[*]} arduino-builder xxd direwolf"
 group robots 3 \
   '/(ros|robots|reinforcement)/|/ros\.txt$' \
-  'iproute2 libfastrtps-dev python3-venv'
+  'iproute2 libfastrtps-dev'
 group docs 3 \
   '^(docs/|[A-Z]+\.md|deploy/(site|reference|environment)\.sh|tests/integration/docs/)' \
-  'chromium doxygen python3-venv'
+  'chromium doxygen'
 group options 10 \
   'CMakeLists\.txt$|^cmake/(Starling(Library|Modules|Units)|units|modules)|registry|/left_out' \
   ''
@@ -113,13 +110,13 @@ group soak 15 \
   ''
 group benchmarks 45 \
   '^(deploy/experiments/bench|docs/benchmarks|tests/(integration/)?benchmarks)/|/bench_' \
-  "python3-venv ${packages_firmware[*]} ${packages_firmware_riscv[*]}"
+  "${packages_firmware[*]} ${packages_firmware_riscv[*]}"
 group asan 50 '^cmake/(unchecked|.*[sS]anitize)|^tests/sanitizers/' libclang-rt-22-dev
 group tsan 30 '^actors/core/spawn/|^messages/threads/|^tests/sanitizers/' libclang-rt-22-dev
 group fuzz 45 '^tests/fuzz/' libclang-rt-22-dev
 group install 28 \
   '^(cmake/|CMake|pyproject|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
-  "mmdebstrap git libtorch-dev ${packages_package[*]}"
+  "mmdebstrap libtorch-dev ${packages_package[*]}"
 group debian13 45 \
   '^deploy/packages\.sh' \
   mmdebstrap

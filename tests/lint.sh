@@ -7,9 +7,12 @@ source deploy/packages.sh
 source tests/changes.sh
 
 since=${1:-$(base_commit)}
-install_missing "${packages_build[@]}" "${packages_test[@]}" "${packages_python[@]}" \
-  "${packages_clang[@]}" "${packages_lint[@]}"
-command -v npm >/dev/null || install_missing npm
+require_toolchains c++ cmake node python
+install_missing "${packages_build[@]}" "${packages_test[@]}" "${packages_clang[@]}" \
+  "${packages_lint[@]}"
+# The newest flake8 and mypy, with the types of the newest NumPy, Flower and PyTorch.
+environment=$(deploy/environment.sh tests/python/requirements/pytorch.txt)
+export PATH=$environment/bin:$PATH
 
 mapfile -t changed < <(changed_files "$since" | grep -E '\.[ch]pp$' | grep -v must_not_compile)
 mapfile -t python < <(git ls-files '*.py' tests/benchmarks/compare)
@@ -32,12 +35,8 @@ tidy() {
   cmake --preset tidy -DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON \
     -DSTARLING_TORCH=OFF >&2 && tests/tidy.py build/tidy "$since"
 }
-# The newest mypy, with the types of the newest NumPy, Flower and PyTorch.
-check_types() {
-  local environment
-  environment=$(deploy/environment.sh tests/python/requirements/pytorch.txt) &&
-    "$environment/bin/mypy" --config-file tests/python/mypy.ini "$@"
-}
+check_format() { tests/format.sh "$since"; }
+check_types() { mypy --config-file tests/python/mypy.ini "$@"; }
 # A Flower app is a project of its own, whose modules may have the names of another app's.
 check_types_by_project() {
   local project file status=0 rest=("$@") own others
@@ -59,10 +58,6 @@ lint 'mypy --strict, on the package' 'check_types --strict' "${python_typed[@]}"
 lint 'mypy, on other source' check_types_by_project "${python_other[@]}"
 lint eslint 'npm exec --yes --package eslint@10 -- eslint --config tests/eslint.config.mjs' \
   "${script[@]}"
-if [ -n "$has_clang_14" ]; then
-  lint clang-format 'clang-format-14 --dry-run -Werror' "${changed[@]}"
-else
-  say "skipped: clang-format, because this release of Debian has no version 14"
-fi
+lint clang-format check_format "${changed[@]}"
 lint clang-tidy tidy "${changed[@]}"
 [ ${#failed[@]} -eq 0 ] || { say "found something: ${failed[*]}" && exit 1; }

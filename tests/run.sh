@@ -11,7 +11,7 @@
 #   --debug    without optimisation, file by file
 #   --asan     under the address and undefined-behaviour sanitizers; the group asan is shorter
 #   --clang    built with clang 22
-#   --tidy     clang-format and clang-tidy over every source; runs no test
+#   --tidy     clang-tidy over every source; runs no test
 #   --fuzz     the group fuzz, with 60 seconds for each target, or STARLING_FUZZ_SECONDS
 # STARLING_TEST_DATA names the folder with real data and outside vectors (default: ../shared/data).
 set -euo pipefail
@@ -31,8 +31,7 @@ module_folders() {
 }
 
 presets=() chosen=() modules=() targets=() full='' core=''
-packages=("${packages_build[@]}" "${packages_quick[@]}" "${packages_python[@]}"
-  "${packages_test[@]}")
+packages=("${packages_build[@]}" "${packages_quick[@]}" "${packages_test[@]}")
 options=(-DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON)
 while [ $# -gt 0 ]; do
   case $1 in
@@ -59,9 +58,6 @@ while [ $# -gt 0 ]; do
     --asan) presets+=(asan) packages+=(libclang-rt-22-dev) ;;
     --fuzz) chosen+=(fuzz) && export STARLING_FUZZ_SECONDS=${STARLING_FUZZ_SECONDS:-60} ;;
     --clang | --tidy)
-      if [[ $1 == --tidy && -z $has_clang_14 ]]; then
-        say "$1 needs clang-format 14, which Debian 12 has and this release does not" && exit 2
-      fi
       presets+=("${1#--}")
       packages+=("${packages_clang[@]}")
       ;;
@@ -130,17 +126,15 @@ run_sanitized() {
     --label-exclude "$(any_of "${others[@]}")"
 }
 
+require_toolchains c++ cmake node python
 install_missing "${packages[@]}"
-command -v npm >/dev/null || install_missing npm
+use_python
 export LSAN_OPTIONS=suppressions=$PWD/tests/sanitizers/leaks.txt:print_suppressions=0
 export TSAN_OPTIONS=suppressions=$PWD/tests/sanitizers/races.txt UBSAN_OPTIONS=print_stacktrace=1
 # Hugging Face's client raises OverflowError on a timeout of more than 24 days.
 [ "${HF_HUB_ETAG_TIMEOUT:-0}" -le 86400 ] || export HF_HUB_ETAG_TIMEOUT=86400
 for preset in "${presets[@]}"; do
   if [ "$preset" = tidy ]; then
-    say "checking the format"
-    find actors aggregation deploy examples messages optimizers tests transports \
-      \( -name '*.cpp' -o -name '*.hpp' \) -print0 | xargs -0 clang-format-14 --dry-run -Werror
     build tidy
   elif [ -n "$core" ]; then
     configure "$preset" "${options[@]}"
@@ -148,7 +142,6 @@ for preset in "${presets[@]}"; do
     OPENBLAS_NUM_THREADS=1 OPENBLAS_CORETYPE=HASWELL env -C "build/$preset/tests" ./core_tests \
       --test-suite-exclude="$(IFS=, && echo "${groups[*]}")"
   else
-    [[ $preset != release || ! " ${chosen[*]} " =~ \ (wheel|install)\  ]] || use_debian_compiler
     configure "$preset" "${options[@]}"
     [ "$preset" != release ] || configure_optimised
     build "$preset" "${targets[@]}"

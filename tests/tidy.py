@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """clang-tidy on the lines that are new since a commit; a moved file is not new.
 
 Usage: tidy.py BUILD_FOLDER COMMIT

@@ -1,5 +1,5 @@
 # The images of one board. build.sh gives this what it needs.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(BOARD mps2-an500 CACHE STRING "A folder in boards/")
 set(SODIUM "" CACHE PATH "The sources of libsodium 1.0.18; empty: embedded_min alone")
 set(PARAMETERS 0 CACHE STRING "How many the model may have; 0: as messages/agent/profile.hpp says")
@@ -7,6 +7,7 @@ set(SAMPLES "" CACHE FILEPATH "A table of samples to compile in")
 cmake_path(SET root NORMALIZE ${CMAKE_CURRENT_LIST_DIR}/../..)
 include(boards/${BOARD}/board.cmake)
 project(starling_firmware C CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none
 
 file(STRINGS ${root}/CMakeLists.txt version REGEX "^project")
 string(REGEX MATCH "[0-9.]+" version "${version}")

@@ -59,6 +59,7 @@ fetch_sodium() (
   exit 1
 )
 
+(cd "$root" && require_toolchains cmake python)
 install_missing "${packages_firmware[@]}"
 [[ " ${boards[*]} " != *" rv32imc "* ]] || install_missing "${packages_firmware_riscv[@]}"
 if [ -z "$sodium$symmetric" ]; then

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Refuses an image that has an allocator, or whose calls could overrun its stack.
 
 Usage: check_image.py IMAGE.elf

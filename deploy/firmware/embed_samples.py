@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Turns a table into the samples that an image has compiled in.
 
 Usage: embed_samples.py TABLE.csv OUT

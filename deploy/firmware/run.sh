@@ -11,6 +11,7 @@ esac
 (
   cd "$root"
   source deploy/packages.sh
+  require_toolchains c++
   install_missing "${packages_build[@]}" "${packages_quick[@]}"
   build_program
 )

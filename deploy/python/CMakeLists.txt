@@ -1,8 +1,6 @@
 # The Python package `starling`, ready for PYTHONPATH in the build folder's python/.
-if(NOT Python3_EXECUTABLE AND EXISTS /usr/bin/python3)
-  set(Python3_EXECUTABLE /usr/bin/python3)  # not what a version manager puts before it
-endif()
-find_package(Python3 3.10 REQUIRED COMPONENTS Interpreter Development.Module)
+set(Python3_FIND_UNVERSIONED_NAMES FIRST)  # `python3` on PATH, if it is new enough
+find_package(Python3 3.12 REQUIRED COMPONENTS Interpreter Development.Module)
 
 set(package ${PROJECT_BINARY_DIR}/python/starling)
 file(GLOB drivers CONFIGURE_DEPENDS *_driver.cpp */*_driver.cpp)
@@ -18,7 +16,7 @@ endif()
 Python3_add_library(starling_python MODULE ${drivers})
 set_target_properties(starling_python PROPERTIES
   OUTPUT_NAME _native.abi3 CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${package})
-target_compile_definitions(starling_python PRIVATE Py_LIMITED_API=0x030A0000
+target_compile_definitions(starling_python PRIVATE Py_LIMITED_API=0x030C0000
   STARLING_VERSION="${PROJECT_VERSION}"
   STARLING_FEDERATION=$<BOOL:${STARLING_FEDERATION}>
   STARLING_KNOWLEDGE=$<BOOL:${STARLING_KNOWLEDGE}> STARLING_ONNX=$<BOOL:${STARLING_ONNX}>)

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Writes docs/reference/python.md from the docstrings of the package's public modules.
 
 Usage: make_reference.py [--check]      --check writes nothing, and fails if the page is outdated

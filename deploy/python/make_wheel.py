@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Makes a manylinux wheel from a finished build, without compiling anything.
 
 Usage: make_wheel.py BUILD-FOLDER [OUTPUT-FOLDER]      (default: BUILD-FOLDER/packages)

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-// Python objects through the stable ABI of CPython 3.10, so that one binary serves every later
+// Python objects through the stable ABI of CPython 3.12, so that one binary serves every later
 // version. Everything here needs the GIL unless it says otherwise.
 
 namespace starling::python {

@@ -1,5 +1,6 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(embedding LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # the scan reads each source twice
 if(NOT TARGET Starling::starling)
   find_package(Starling REQUIRED)
 endif()

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What each hospital gains from the others: its own model beside the joint one, on the rows that it
 held out. Both hold out the same rows. One split has too few to tell, so this is the mean of 20.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Draws the tables of three hospitals that do not exist: alike illnesses, other patients. One
 measures blood sugar in mg/dl, the others in mmol/l; one has few patients.
 

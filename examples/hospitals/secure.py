@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Trains with secure aggregation and with plain averaging, and fails unless the results agree.
 
 Usage: secure.py [STARLING]            (default: starling, from the PATH)

@@ -1,10 +1,13 @@
 # The rules of the house, held as tests.
 set(check ${CMAKE_CURRENT_SOURCE_DIR}/check.py)
 foreach(rule includes directions cores owners sizes names finished readmes commands
-    modules program_layers snippets formatted)
+    modules program_layers snippets)
   add_test(NAME "architecture: ${rule}" COMMAND ${check} ${PROJECT_SOURCE_DIR} ${rule})
-  set_tests_properties("architecture: ${rule}" PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 120)
+  set_tests_properties("architecture: ${rule}" PROPERTIES TIMEOUT 120)
 endforeach()
+starling_script_test("architecture: new lines are formatted" ../format.sh)
+starling_script_test("architecture: a missing toolchain is named at once"
+  toolchains_test.py ${PROJECT_SOURCE_DIR})
 add_test(NAME "architecture: every rule can fail"
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/rules_test.py)
 

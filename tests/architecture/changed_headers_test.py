@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The quick build notices a replaced header, whatever its date.
 
 Usage: changed_headers_test.py SCRIPT

@@ -1,14 +1,13 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Holds one rule of the house against the tree.
 
-Usage: check.py ROOT RULE. Exit status 77: it cannot be checked here.
+Usage: check.py ROOT RULE
 """
 import pathlib
 import sys
 
 import rules
 
-SKIPPED = 77
 FOLDERS_LEFT_OUT = {".git", "build", "runs", ".cache", "__pycache__"}
 
 
@@ -30,11 +29,7 @@ def main():
     name = sys.argv[2]
     rule = rules.RULES[name]
     tree = read(root)
-    found = rule(tree, root) if name == "formatted" else rule(tree)
-    if found is None:
-        print(f"skipped: what checks {name} is not installed")
-        return SKIPPED
-    found = list(found)
+    found = list(rule(tree))
     print(f"{rule.__doc__} {len(tree)} files, {len(found)} violations", *found, sep="\n")
     return 1 if found else 0
 

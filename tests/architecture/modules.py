@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Reads cmake/modules.txt. As a program, checks that each module links with its dependencies.
 
 Usage: modules.py MODULES_FILE OBJECTS_FILE, the second of which lists the object files.

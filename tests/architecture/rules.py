@@ -3,7 +3,6 @@
 A tree is a dict from path to text; a rule returns one sentence per violation.
 """
 import re
-import subprocess
 
 from modules import Modules
 
@@ -303,18 +302,6 @@ def commands(tree):
                     yield f"{path}: {word} does not exist"
 
 
-def formatted(tree, root="."):
-    """clang-format 14 has nothing to change; None where it is not installed."""
-    files = sorted(path for path in tree if is_code(path))
-    try:
-        answer = subprocess.run(["clang-format-14", "--dry-run", *files], cwd=root, text=True,
-                                capture_output=True, check=False)
-    except FileNotFoundError:
-        return None
-    return sorted({line.split(":")[0] + ": not formatted"
-                   for line in answer.stderr.splitlines() if "[-Wclang-format" in line})
-
-
 RULES = {rule.__name__: rule for rule in
          (includes, directions, cores, owners, sizes, names, finished, readmes, commands,
-          modules, program_layers, snippets, formatted)}
+          modules, program_layers, snippets)}

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Each rule sees what it forbids and lets pass what is right: one that cannot fail is no rule."""
 import pathlib
 import sys
@@ -84,7 +84,7 @@ class RulesTest(unittest.TestCase):
 
     def test_every_rule_has_a_case_and_runs_in_ctest(self):
         listed = pathlib.Path(__file__).with_name("CMakeLists.txt").read_text(encoding="utf-8")
-        tried = {name for name, _, _ in CASES} | {"formatted"}
+        tried = {name for name, _, _ in CASES}
         self.assertEqual(tried, set(rules.RULES))
         for name in rules.RULES:
             self.assertRegex(listed, rf"\b{name}\b")

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Every test is reached: by CTest, by its module, and by the rotation of groups in CI.
 
 Usage: selection_test.py SOURCE CANARY_PROGRAM

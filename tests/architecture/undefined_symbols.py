@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Compiles one file as firmware is compiled and refuses what it needs from a library.
 
 Usage: undefined_symbols.py COMPILER ROOT FILE [FLAG…]. Exit status 1: it needs more than ALLOWED.

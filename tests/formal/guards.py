@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The guards of the real cores, and the test that each one is needed.
 
     guards.py copy FOLDER      writes copies of the sources in which a guard can be removed

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Checks the Promela models with Spin: each is safe, and unsafe without any one of its guards."""
 import pathlib
 import re

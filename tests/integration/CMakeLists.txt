@@ -1,4 +1,4 @@
-# Real processes and sockets. The programs are Debian's Python 3.
+# Real processes and sockets.
 set(program $<TARGET_FILE:starling>)
 set(source ${PROJECT_SOURCE_DIR})
 if(TARGET starling)
@@ -196,27 +196,17 @@ if(TARGET own_program)
     PROPERTIES LABELS "example;slow" TIMEOUT 300)
 endif()
 
-find_program(NODE_PROGRAM node)
-# Node.js 18 of Debian 12 rejects this option. Without it, the scripts report themselves as skipped.
-set(node_websocket --experimental-websocket)
-execute_process(COMMAND ${NODE_PROGRAM} ${node_websocket} --eval 0
-  RESULT_VARIABLE node_status ERROR_QUIET)
-if(NOT node_status EQUAL 0)
-  set(node_websocket "")
-endif()
-if(TARGET channel_peer AND NODE_PROGRAM)
+if(TARGET channel_peer)
   add_test(NAME "integration: Node.js exchanges frames over WebSocket"
-    COMMAND ${NODE_PROGRAM} ${node_websocket} --no-warnings
-      ${CMAKE_CURRENT_SOURCE_DIR}/websocket_test.mjs $<TARGET_FILE:channel_peer>)
-  set_tests_properties("integration: Node.js exchanges frames over WebSocket" PROPERTIES
-    SKIP_RETURN_CODE 77 TIMEOUT 120)
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/websocket_test.mjs $<TARGET_FILE:channel_peer>)
+  set_tests_properties("integration: Node.js exchanges frames over WebSocket"
+    PROPERTIES TIMEOUT 120)
 endif()
-if(TARGET starling AND NODE_PROGRAM)
+if(TARGET starling)
   add_test(NAME "integration: a script in Node.js is a host of a swarm"
-    COMMAND ${NODE_PROGRAM} ${node_websocket} --no-warnings
-      ${CMAKE_CURRENT_SOURCE_DIR}/script_host_test.mjs $<TARGET_FILE:starling>)
-  set_tests_properties("integration: a script in Node.js is a host of a swarm" PROPERTIES
-    SKIP_RETURN_CODE 77 TIMEOUT 120)
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/script_host_test.mjs $<TARGET_FILE:starling>)
+  set_tests_properties("integration: a script in Node.js is a host of a swarm"
+    PROPERTIES TIMEOUT 120)
 endif()
 
 set(flags_outside ${CMAKE_CXX_FLAGS})

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Three hosts with nothing set: one is killed, sleeps, leaves, or is all that is left.
 
 Usage: absence_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling aggregate` gives what the rules' definitions give, or says why not.
 
 Usage: aggregate_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """An arm64 gateway takes the place of an amd64 one, with its key and its sealed checkpoint.
 
 Usage: arm64_test.py STARLING ROOT   as tests/arm64.sh calls it

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling attack`: the same bytes again, after a kill, and whatever the number of jobs.
 
 Usage: attack_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Ten hosts of which one is killed or started every 0.5 to 2 s, beside ten that are left alone.
 
 Usage: churn_test.py STARLING [SECONDS [MNIST_FOLDER]]

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The command line keeps its contract: words, exit statuses, files, signals.
 
 Usage: cli_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

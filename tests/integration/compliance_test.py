@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Compliance mode with the real program: encryption, the log of data access, and retention.
 
 Usage: compliance_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Hosts wait for slow links and sites, and say why a connection fails.
 
 Usage: connections_test.py PROGRAM [UNITTEST OPTION]…

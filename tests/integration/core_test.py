@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The core without modules, and the example module. Usage: core_test.py SOURCE BUILD"""
 import json
 import pathlib

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Prometheus scrapes an application's own exposer while its swarm grows from 4 to 12 nodes.
 
 Usage: embedding_test.py APPLICATION. Exit status 77: skipped, Prometheus is not installed.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Events, and what a resumed run holds out. Usage: events_test.py STARLING"""
 import json
 import pathlib

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Federated methods between processes, and what they leave in a run's folder.
 
 Usage: federated_test.py STARLING [UNITTEST OPTION]…

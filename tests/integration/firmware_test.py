@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Firmware in QEMU learns beside servers, over emulated radios, sockets, a terminal and MQTT.
 
 Usage: firmware_test.py STARLING TEST_DATA [UNITTEST OPTION]…   after deploy/firmware/build.sh

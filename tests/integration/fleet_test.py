@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling up` and `starling status`: nodes here, and over real SSH servers in network namespaces.
 
 Usage: fleet_test.py here|ssh STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Guests join a swarm that runs, with a ticket and nothing else, and leave when they like.
 
 Usage: guests_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What provisioned hosts log, export and show is true: when all is well, and after a ban.
 
 Usage: host_views_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

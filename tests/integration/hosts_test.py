@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A swarm that spans processes does what it does in one.
 
 Usage: hosts_test.py STARLING [UNITTEST OPTION]…

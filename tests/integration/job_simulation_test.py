@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling job simulate` reports its outcome by exit status, and a seed repeats its trace.
 
 Usage: job_simulation_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Key files, and what is sealed with them.
 
 Usage: keys_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

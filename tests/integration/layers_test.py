@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Graphs, sentences and colour pictures: from a user's files to the answers of the saved model.
 
 Usage: layers_test.py STARLING [UNITTEST OPTION]…

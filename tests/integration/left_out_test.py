@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Builds the program with each optional part off, and with all of them off.
 
 Each build must train the same model as the full program, and name the option where the part is

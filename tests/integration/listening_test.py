@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What a host listens with: certificates, ports that strangers find, names, slow links.
 
 Usage: listening_test.py STARLING [UNITTEST OPTION]…

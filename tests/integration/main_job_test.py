@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The main job: three hosts at quorum 0.6 are killed and resumed, and each site's saved model
 gives the figure that its run reported. On the hospitals' tables and on MNIST.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Hosts find out who is there, find each other, and wait for nobody who is gone.
 
 Usage: membership_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The memory estimate against real runs, and what it is used for.
 
 Usage: memory_estimate_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Whoever speaks to the port of the metrics gets an answer, and the run notices nothing.
 
 Usage: metrics_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

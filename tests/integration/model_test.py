@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A trained model is used: predictions for new rows, and how often they are right.
 
 Usage: model_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

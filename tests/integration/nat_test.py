@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Hosts behind gateways that translate addresses find a way to each other.
 
 Two private networks, each behind a gateway of the kernel's own making, and between them a public

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Five hosts in network namespaces, over mutual TLS and a wire that loses, delays and breaks.
 
 Usage: network_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Sites with their own tables, each in a process, end with one model and a record of it.
 
 Usage: one_result_test.py STARLING [UNITTEST OPTION]…

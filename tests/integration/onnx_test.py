@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Every kind of model as ONNX: another evaluator says the same, and the checker has no complaint.
 
 Usage: onnx_test.py BINARY SOURCE
@@ -107,10 +107,7 @@ class Exported(unittest.TestCase):
             self.assertAlmostEqual(mine, other, delta=1e-3 * abs(mine))
 
     def test_the_checker_has_no_complaint(self) -> None:
-        try:
-            import onnx  # pylint: disable=import-outside-toplevel
-        except ImportError:
-            self.skipTest("python3-onnx is not installed")
+        import onnx  # pylint: disable=import-outside-toplevel
         self.learned({"kind": "resnet-8"}, PICTURES)
         onnx.checker.check_model(onnx.load(str(self.folder / "model.onnx")), full_check=True)
 

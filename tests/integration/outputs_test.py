@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """No command destroys a user's file.
 
 Usage: outputs_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

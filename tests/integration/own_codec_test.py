@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Hosts send each other tensors by a codec that a program brings along.
 
 Usage: own_codec_test.py PROGRAM [UNITTEST OPTION]…

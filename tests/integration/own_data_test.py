@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Hosts that each have a table of their own learn one model, and no row leaves any of them.
 
 Usage: own_data_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A program of one's own does all that `starling` does, with a model and a rule of its own.
 
 Usage: own_program_test.py PROGRAM SWARM_FILE [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A tiny GPT-2 is fine-tuned in one process and on hosts, resumed, continued and exported.
 
 Usage: pretrained_test.py STARLING SOURCE [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling privacy audit` accepts a true epsilon, and refutes it with too little noise.
 
 Usage: privacy_audit_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling privacy epsilon`, `noise` and `ledger`.
 
 Usage: privacy_command_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

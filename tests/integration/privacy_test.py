@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A private run reveals its rows through noisy updates only, and its ledger survives a kill.
 
 Usage: privacy_test.py STARLING [UNITTEST OPTION]…

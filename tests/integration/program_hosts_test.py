@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Sites approve a federated program and run it, each in a process of its own.
 
 Usage: program_hosts_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling provision`: hosts that have nothing but their folder and its start.sh learn together.
 
 Usage: provision_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling request` and `provision --request`: sites keep their keys and train together.
 
 Usage: request_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A restart loses no work, and what is too large is rejected by name.
 
 Usage: restart_test.py STARLING [UNITTEST OPTION]…

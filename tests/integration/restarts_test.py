@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What a scheduler needs of a host that it starts again, without the scheduler.
 
 Usage: restarts_test.py STARLING

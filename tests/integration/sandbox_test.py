@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Both engines of the sandbox give the same results and counts, within a task's limits.
 
 Usage: sandbox_test.py STARLING [UNITTEST OPTION]…

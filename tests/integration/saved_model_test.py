@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The hospitals' saved model: its figures at each site, its units, and damage to its file.
 
 Usage: saved_model_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

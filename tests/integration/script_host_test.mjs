@@ -2,7 +2,7 @@
 // what it heard, and what it does that no host may do is refused by name. So it is in a mesh, and as
 // a leaf that speaks with its gateway alone.
 //
-// Usage: node --experimental-websocket script_host_test.mjs STARLING. Exit status 77: cannot run.
+// Usage: node script_host_test.mjs STARLING
 import assert from 'node:assert';
 import {execFileSync, spawn} from 'node:child_process';
 import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
@@ -12,7 +12,6 @@ import path from 'node:path';
 import {ConnectionKey, greeting, Identity, pack, readRegistration, Real, Session, unpack}
   from './script_host.mjs';
 
-if (typeof WebSocket === 'undefined') process.exit(77);
 
 const [READY, RUNNING, FINISHED] = [0, 1, 2];
 const [GREETING, PARCEL, CREDIT] = [0, 1, 2];

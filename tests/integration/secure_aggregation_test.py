@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Secure aggregation between processes, and the MNIST example with shared noise.
 
 Usage: secure_aggregation_test.py STARLING SOURCE_FOLDER TEST_DATA [UNITTEST OPTION]…

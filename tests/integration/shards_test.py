@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Sharded aggregation in the program: in one process, and between processes.
 
 Usage: shards_test.py STARLING [UNITTEST OPTION]…

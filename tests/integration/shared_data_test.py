@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Hosts compare the data that they take for one copy. If it differs, it is each host's own.
 
 Usage: shared_data_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling simulate`: a few hundred seeds keep all invariants, and each seed can be repeated.
 
 Usage: simulate_test.py STARLING [UNITTEST OPTION]…

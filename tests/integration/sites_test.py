@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Sites write their tables each in its own way, and train one model all the same.
 
 Usage: sites_test.py STARLING [UNITTEST OPTION]…

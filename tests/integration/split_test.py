@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A model that is split over host processes, and the checkpoints of a large one.
 
 Usage: split_test.py STARLING SOURCE [UNITTEST OPTION]…

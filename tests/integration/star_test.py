@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A star between processes: updates by ranges, and models as compressed changes.
 
 Usage: star_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Nobody but its owner ends a run: not a full disk, a reader that leaves, or a launcher.
 
 Usage: survival_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

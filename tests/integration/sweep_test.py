@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling sweep`: a run for each combination, side by side, and which of them is best.
 
 Usage: sweep_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A path and a label give a good model, which carries the meaning of its table.
 
 Usage: tables_test.py STARLING

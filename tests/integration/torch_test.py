@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """TorchScript modules in a swarm: they learn, and their weights are the same bits in both places.
 
 Usage: torch_test.py STARLING

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Every message that docs/troubleshooting.md quotes is one that Starling prints.
 
 A message is a code span in the first column of a table headed "Message"; `…` stands for any text.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """When a run stops, which model it leaves, and its learning rate after a checkpoint.
 
 Usage: tuning_test.py STARLING [UNITTEST OPTION]…

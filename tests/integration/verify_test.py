@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A run directory verifies offline, and every change to it is found, also one by its author.
 
 Usage: verify_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

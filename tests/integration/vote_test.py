@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Four processes that vote hold one model after each round, or none.
 
 Usage: vote_test.py STARLING [UNITTEST OPTION]…

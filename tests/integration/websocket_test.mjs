@@ -1,13 +1,12 @@
 // Node.js as the other side of a WebSocket channel. Its own client exchanges frames; a bare socket
 // does what that client never does: cuts messages, sends text, asks for another path.
 //
-// Usage: node --experimental-websocket websocket_test.mjs CHANNEL_PEER. Exit status 77: cannot run.
+// Usage: node websocket_test.mjs CHANNEL_PEER
 import assert from 'node:assert';
 import {spawn} from 'node:child_process';
 import {createHash, randomBytes} from 'node:crypto';
 import net from 'node:net';
 
-if (typeof WebSocket === 'undefined') process.exit(77);
 
 const bound = setTimeout(() => {
   console.error('no answer within 60 s');

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Shells complete what people type, mistyped words are understood, the manual page can be read.
 
 Usage: words_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…

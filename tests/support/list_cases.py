@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Declares each case of a doctest program as a CTest test.
 
 Usage: list_cases.py PROGRAM RUN_SERIAL OUTPUT

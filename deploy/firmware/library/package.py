@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Writes OUT/starling_agent and OUT/starling_agent.zip: the firmware agent as an ESP-IDF component
 and as an Arduino and PlatformIO library. Overwrites the package's own files, and keeps others."""
 import argparse

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A second implementation of docs/protocols/secure-aggregation.md, on other libraries.
 
 It computes what member 1 of test_bucket.hpp sends and receives when member 3 drops out before its

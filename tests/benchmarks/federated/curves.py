@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Draws accuracy over rounds and over bytes for some methods, as the guide shows it.
 
 Usage: curves.py STARLING MNIST_FOLDER PICTURE.png

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A federation beside Flower's deployment runtime and FLARE: measure.py STARLING [CASE]…
 
 The cases are starling, direct, flower, flare, scripts, script_rounds, isolation, history and

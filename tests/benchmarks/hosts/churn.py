@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What failures cost ten hosts whose rounds have one second of work. Needs root.
 
 Three runs: an undisturbed one; one in which a host other than the root is killed every four

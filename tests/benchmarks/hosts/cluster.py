@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The time to the first round under `starling up --on`, and a round beside hosts started by hand.
 
 Usage: tests/integration/clusters/engines.py ENGINE [TOOLS] cluster.py STARLING ENGINE [FLAG...]

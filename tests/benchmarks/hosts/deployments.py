@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Whole deployments with TLS and default timing, each host in a network namespace of its own.
 
 Usage, as root: unshare -n deployments.py PROGRAM CASE [ARGUMENT]

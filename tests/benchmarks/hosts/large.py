@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Large models between host processes on this machine, with signatures and mutual TLS.
 
 Cases:

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Times the rounds of hosts with default timing and TLS, over links with a rate and a delay.
 
 Usage, as root: unshare -n links.py PROGRAM star|mesh WIDTH MBIT/RTT_MS…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Projects the traffic and time of a round between many hosts. Simulated: no host is started.
 
 The nodes' real cores run one round of a mesh in one process, on virtual time. No machine holds a

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What one of many hosts costs in a ring or in gossip: the defaults, on loopback, with TLS.
 
 Each host has one node, a model of 650 parameters, and one second of work in a round. Bytes are

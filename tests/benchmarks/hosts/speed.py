@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """How fast a swarm is that spans processes, beside the same in one process.
 
 Usage: speed.py STARLING MNIST_DIRECTORY [RUNS]

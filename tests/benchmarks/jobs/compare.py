@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The job servers of several builds, and Dask, in one run on this machine.
 
 Usage: compare.py STARLING… [--only throughput|wire|idle] [--runs N] [--dask] [--mbit N]

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A server, its workers and a client on this machine; tasks beside the same C built natively.
 
 Usage: measure.py STARLING [-k NAME]   after tests/run.sh, which brings what it needs

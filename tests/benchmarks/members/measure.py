@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """PyTorch members: measure.py MNIST_FOLDER [privacy|compression|memory]…
 
 Needs the package starling, and those of tests/python/requirements/pytorch.txt.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Prints the memory that `starling describe` estimates beside the measured peak of real runs."""
 import argparse
 import os

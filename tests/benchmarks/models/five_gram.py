@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What a 5-gram model of bytes makes of a text's last tenth: nats a byte.
 
 Usage: five_gram.py FILE

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Measures the error and the time of `starling privacy epsilon` on reference cases.
 
 Usage: accountant.py STARLING EPSILONS_JSON

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """MNIST accuracy with local noise, and the canary audit of the same training.
 
 Prints Markdown tables over the seeds, and fails if a row misses its target. The noise is secret, as

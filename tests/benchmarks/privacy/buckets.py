@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """MNIST accuracy with secure aggregation: with shared noise, and under attack.
 
 Prints a Markdown table of means over the seeds, and fails if a row misses its target.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Examples per second of PyTorch and Opacus on one thread, with random data in memory.
 
 Usage: pytorch_steps.py mlp|cnn-small plain|hooks|ghost BATCH SECONDS

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The speed of private training, beside plain training and Opacus, on one thread.
 
 Prints a Markdown table of medians and ranges, and fails if a ratio misses its target.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Times a logistic model in Starling's `glm` and in statsmodels' `Logit`, on rows in memory.
 
 Usage: PYTHONPATH=build/release/python logistic.py [--rows N] [--repetitions N]

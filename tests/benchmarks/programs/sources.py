@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Times `glm` on 3 of 20 columns from four formats, beside pandas with statsmodels.
 
 Usage: sources.py STARLING [--rows N] [--repetitions N]

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Thirty boards on one LoRa channel, beside a medium for each: measure.py STARLING"""
 import json
 import pathlib

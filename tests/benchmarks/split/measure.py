@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Pretrained models in stages, on host processes with signatures and TLS.
 
 Usage: PYTHON measure.py PROGRAM CASE FOLDER, where PYTHON has starling, transformers and peft

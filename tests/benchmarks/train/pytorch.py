@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """PyTorch on the task of `starling bench train`: a 784-128-10 MLP, SGD, batch 32, random data.
 
 Usage: pytorch.py [--processes N] [--seconds S]

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The manual's commands of `starling bench` succeed and print every row. No speed is checked.
 
 Usage: documented_test.py STARLING PAGE DATA_FOLDER   runs that page's commands

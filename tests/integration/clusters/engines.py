@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Runs a command beside a real cluster of three nodes, n1 to n3. It needs root.
 
 Usage: engines.py slurm COMMAND...

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling up --on kubernetes` and `--services` on a real Kubernetes, under `restricted`.
 
 Usage: engines.py kubernetes TOOLS kubernetes_test.py STARLING

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Real hosts get into trouble, and a real Prometheus answers the dashboard's queries and alerts.
 
 Usage: on_call_test.py STARLING. The queries and the rules are those that are shipped, with seconds

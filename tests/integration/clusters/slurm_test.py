@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling up --on slurm` on a real Slurm. Usage: engines.py slurm slurm_test.py STARLING"""
 import json
 import pathlib

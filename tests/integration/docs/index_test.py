@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Every page of the manual is in its index, docs/README.md, and in the site's navigation."""
 import pathlib
 import re

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The documentation site builds strictly, and works in Chromium from files and over HTTP.
 
 Usage: site_test.py OUTPUT_DIRECTORY NODE_MODULES [UNITTEST OPTION]…

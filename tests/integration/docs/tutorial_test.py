@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Runs the tutorial as it is written, but on free ports.
 
 Usage: tutorial_test.py STARLING

@@ -4,7 +4,7 @@ starling_script_test("federation: trust" trust_test.py ${program})
 foreach(part IN ITEMS python deployment restore release systemd projects isolation experiments
     pages shortage healing held_out record deletion)
   starling_script_test("federation: ${part}" ${part}_test.py ${program} GROUP federation)
-  set_tests_properties("federation: ${part}" PROPERTIES FIXTURES_REQUIRED "newest;npm")
+  set_tests_properties("federation: ${part}" PROPERTIES FIXTURES_REQUIRED npm)
 endforeach()
 add_test(NAME "federation: alerts"
   COMMAND promtool test rules ${CMAKE_CURRENT_SOURCE_DIR}/alerts_test.yml)

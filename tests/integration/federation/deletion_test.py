@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Sites confirm deletions, and approved code outlasts them. Usage: deletion_test.py STARLING"""
 import contextlib
 import sqlite3

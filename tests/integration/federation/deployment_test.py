@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A federation behind firewalls and proxies, and its pages, metrics and units.
 
 Usage: deployment_test.py STARLING. It runs in a network namespace of its own.

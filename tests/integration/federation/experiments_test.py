@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Continuing, comparing and evaluating runs. Usage: experiments_test.py STARLING"""
 import csv
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A federation's run goes on while a site is away. Usage: healing_test.py STARLING"""
 import collections
 import json

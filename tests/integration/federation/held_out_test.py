@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A figure is of rows that the model has not seen, or says that it may not be.
 
 Usage: held_out_test.py STARLING

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What submitted code cannot do, on files and listeners of the test's own.
 
 Usage: isolation_test.py STARLING
@@ -9,6 +9,7 @@ import re
 import shutil
 import socket
 import sys
+import sysconfig
 
 import consortium
 from consortium import ROOT, until
@@ -175,11 +176,14 @@ class Isolation(consortium.Consortium):
             self.assertIn(said, self.call("site", "check", "north", status=1))
         self.configure("north", variables=["A b"])  # an invalid policy is never recorded
         self.assertIn("is no variable", self.call("site", "check", "north", status=1))
-        self.set_policy(python="/usr/bin/python3")
+        # A virtual environment ignores the user's packages, so this is the interpreter beneath it.
+        python = os.path.realpath(sys.executable)
+        self.environment["PYTHONPATH"] += os.pathsep + sysconfig.get_path("purelib")
+        self.set_policy(python=python)
         self.assertIn("cannot import edited", self.call("site", "check", "north", status=1))
         self.kill("north")
         self.serve("north")
-        self.set_policy(python="/usr/bin/python3", mounts=["../source"], variables=["OWN", "B=c=d"])
+        self.set_policy(python=python, mounts=["../source"], variables=["OWN", "B=c=d"])
         self.assertRegex(self.call("site", "check", "north"), "environment +ok")
         self.verified(self.start_code("script", f"""import os
 if "STARLING_MODELS" in os.environ:

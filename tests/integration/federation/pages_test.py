@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Researchers and stewards at their pages, in Chromium. Usage: pages_test.py STARLING"""
 import json
 import re

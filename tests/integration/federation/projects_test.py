@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Projects, the sites' records, and deletion. Usage: projects_test.py STARLING"""
 import contextlib
 import json

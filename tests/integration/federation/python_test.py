@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Python code at the sites, and the Python API. Usage: python_test.py STARLING"""
 import pathlib
 

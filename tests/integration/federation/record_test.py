@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A site's record decides, also after a restore. Usage: record_test.py STARLING"""
 import contextlib
 import hashlib

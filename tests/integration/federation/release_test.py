@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What leaves a site, and members of release 0.3.0. Usage: release_test.py STARLING"""
 import json
 import lzma

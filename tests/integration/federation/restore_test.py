@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Restarts, restored backups and sites that leave. Usage: restore_test.py STARLING"""
 import json
 import random

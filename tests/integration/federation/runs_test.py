@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Runs in a federation, from submission to a verified result. Usage: runs_test.py STARLING"""
 import json
 import re

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A site that cannot start threads or read its record. Usage: shortage_test.py STARLING"""
 import contextlib
 import os

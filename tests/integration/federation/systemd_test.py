@@ -1,7 +1,8 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The generated units under a real systemd, in a container. Usage: systemd_test.py STARLING"""
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -17,7 +18,7 @@ FailureAction=exit-force
 Type=oneshot
 Environment=IN_CONTAINER=1 TMPDIR=/srv PYTHONDONTWRITEBYTECODE=1
 ExecStartPre=mkdir -p /srv
-ExecStart=/usr/bin/python3 {test} {program}
+ExecStart={python} {test} {program}
 StandardOutput=file:{folder}/log
 StandardError=inherit
 """
@@ -43,8 +44,7 @@ class Units(consortium.Consortium):
 
     def test_a_hub_on_port_443_and_its_sites_train_run_code_and_jobs_and_are_restarted(self):
         self.port = 443
-        self.found(["north", "south"], allow=["training", "jobs", "code"],
-                   python="/usr/bin/python3")
+        self.found(["north", "south"], allow=["training", "jobs", "code"])
         self.run_isolated_code()
         run = self.submit("--set=rounds.max=300", "--set=strategy.local_steps=300")
         self.reaches(run, 2)
@@ -70,14 +70,24 @@ class Units(consortium.Consortium):
         self.call("verify", "north")
 
 
+def outside_usr(program):
+    """What the container needs beside /usr, with the compiler's C++ library over the system's."""
+    loaded = subprocess.check_output(["ldd", program], text=True)
+    own, system = (pathlib.Path(re.search(rf"(\S+/{name})\S* \(", loaded)[1]).parent
+                   for name in (r"libstdc\+\+", r"libc\.so"))
+    return (ROOT, program.parent, "/etc/alternatives", os.path.realpath(sys.base_prefix),
+            f"{(own / 'libstdc++.so.6').resolve()}:{(system / 'libstdc++.so.6').resolve()}")
+
+
 def in_container(program):
     with tempfile.TemporaryDirectory() as folder:
         pathlib.Path(folder, "test.service").write_text(
-            TEST_UNIT.format(test=pathlib.Path(__file__).resolve(), program=program, folder=folder))
+            TEST_UNIT.format(python=sys.executable, test=pathlib.Path(__file__).resolve(),
+                             program=program, folder=folder))
         done = subprocess.run(
             ["systemd-nspawn", "--quiet", "--directory=/", "--volatile=yes", "--private-network",
              "--register=no", "--keep-unit", "--console=pipe", f"--bind={folder}",
-             *(f"--bind-ro={path}" for path in (ROOT, program.parent, "/etc/alternatives")),
+             *(f"--bind-ro={path}" for path in outside_usr(program)),
              f"--setenv=SYSTEMD_UNIT_PATH={folder}:", "--boot", "--", "--unit=test.service",
              "systemd.firstboot=off", "systemd.mask=systemd-networkd-wait-online.service"],
             stdin=subprocess.DEVNULL, timeout=600)

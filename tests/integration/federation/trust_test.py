@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A dishonest hub and a dishonest researcher. Usage: trust_test.py STARLING"""
 import hashlib
 import json

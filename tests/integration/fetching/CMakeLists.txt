@@ -1,6 +1,7 @@
 # As examples/project, but with Git instead of an installed Starling.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(my_swarm LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # the scan reads each source twice
 
 include(FetchContent)
 FetchContent_Declare(starling GIT_REPOSITORY ${STARLING_REPOSITORY} GIT_TAG ${STARLING_COMMIT})

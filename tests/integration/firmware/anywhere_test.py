@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """examples/anywhere.yaml trains in each topology in one process, on hosts, and with boards.
 
 Usage: anywhere_test.py STARLING [UNITTEST OPTION]…   after deploy/firmware/build.sh

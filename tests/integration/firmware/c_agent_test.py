@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The agent in plain C joins a ring, as its README says, and over a line that loses packets."""
 import json
 import random

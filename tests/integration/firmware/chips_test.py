@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The STM32 and RISC-V images fit their chips, and train in QEMU where it can run them.
 
 Usage: chips_test.py STARLING [UNITTEST OPTION]…   after deploy/firmware/build.sh

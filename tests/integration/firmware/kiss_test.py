@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """KISS frames agree with Dire Wolf's, and boards in QEMU train through a KISS modem.
 
 Usage: kiss_test.py STARLING KISS_CODEC [UNITTEST OPTION]…   after deploy/firmware/build.sh

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The packaged library builds on its own, and its examples train in QEMU on a stand-in SDK.
 
 Usage: library_test.py STARLING [UNITTEST OPTION]…   after deploy/firmware/build.sh

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """An agent trains through Mosquitto on loopback: network servers, logins, TLS and outages.
 
 Usage: mqtt_test.py STARLING AGENT_PROCESS [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Swarms with boards, secure sums or privacy heal too. The hosts are provisioned, on loopback.
 
 Usage: features_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Hosts fail, return and change, in each topology, and the swarm ends with one result.
 
 A cell is one event in one topology, on provisioned hosts in network namespaces, with TLS.

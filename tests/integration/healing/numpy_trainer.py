@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Moves three weights towards a target, so that the loss shows how many rounds a model has had.
 
 Without arguments it is a script for `--script`. With those of `starling node` it is a whole host

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Operators forget files, flags and old checkpoints. The hosts are provisioned, on loopback.
 
 Usage: operator_test.py STARLING [UNITTEST OPTION]…

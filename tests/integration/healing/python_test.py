@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Hosts that train with Python scripts or clients are killed, and return.
 
 Usage: python_test.py STARLING [UNITTEST OPTION]…   with the package in PYTHONPATH

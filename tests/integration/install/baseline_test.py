@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The archive is not made of binaries that need a newer C or C++ library than it promises."""
 import pathlib
 import subprocess

@@ -9,7 +9,7 @@ cd "$scratch"
 # find_in_project PACKAGE [OPTION]…: configures a project with Starling's own find_package line.
 find_in_project() {
   {
-    echo 'cmake_minimum_required(VERSION 3.25)'
+    echo 'cmake_minimum_required(VERSION 4.4)'
     echo 'project(trial C)'
     grep "find_package($1 " "$source_folder/CMakeLists.txt"
   } >CMakeLists.txt

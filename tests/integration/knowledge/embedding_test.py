@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling embed` against its specification, and all-MiniLM-L6-v2 against ONNX Runtime.
 
 Usage: embedding_test.py STARLING [UNITTEST OPTION]…, with the packages of

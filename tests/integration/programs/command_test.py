@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling program` gives the results that formulas give by hand, or says why it has none.
 
 Usage: command_test.py STARLING [UNITTEST OPTION]…

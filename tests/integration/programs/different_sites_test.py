@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Sites that differ in names, codes, units and size give the results of one clean table.
 
 Usage: different_sites_test.py STARLING [UNITTEST OPTION]…

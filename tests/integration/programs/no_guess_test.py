@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Every row is accounted for, and a site protects its few rows whatever the analyst declares.
 
 Usage: no_guess_test.py STARLING [UNITTEST OPTION]…

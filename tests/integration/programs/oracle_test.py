@@ -1,9 +1,9 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The bundled programs give what statsmodels, R, scikit-learn and XGBoost give on the pooled rows.
 
 Usage: oracle_test.py STARLING [UNITTEST OPTION]…
 
-The data come from Debian's packages: `randhie` (RAND Health Insurance Experiment) from statsmodels,
+The data come from these packages: `randhie` (RAND Health Insurance Experiment) from statsmodels,
 `rotterdam` (Rotterdam tumour bank) from R's survival, and `digits` (UCI) from scikit-learn.
 """
 import functools

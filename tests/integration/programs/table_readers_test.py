@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What a release has fitted on a table means the same for that table today.
 
 Usage: table_readers_test.py STARLING [UNITTEST OPTION]…

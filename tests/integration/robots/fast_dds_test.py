@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling ros` against Fast DDS. This file serialises the messages itself."""
 import json
 import math

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A program that fails is minimised in one process and on hosts.
 
 Usage: program_test.py STARLING [UNITTEST OPTION]…

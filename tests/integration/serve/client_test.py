@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling job` lists jobs, gives reasons, uploads a command's files and outlasts a restart.
 
 Usage: client_test.py STARLING [UNITTEST OPTION]…

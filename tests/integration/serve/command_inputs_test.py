@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A submitted command gets every file that it reads, and so gives the result of a local one.
 
 Usage: command_inputs_test.py STARLING [UNITTEST OPTION]…
@@ -47,7 +47,7 @@ class CommandInputs(standing.Standing):
 
     def test_an_uploaded_script_can_be_executed(self):
         script = self.folder / "process/learn.py"
-        script.write_text("#!/usr/bin/python3\n" + script.read_text())
+        script.write_text("#!/usr/bin/env python3\n" + script.read_text())
         script.chmod(0o755)
         swarm = self.folder / "process/swarm.yaml"
         swarm.write_text(swarm.read_text().replace("[python3, learn.py]", "[./learn.py]"))

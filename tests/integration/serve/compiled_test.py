@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Tasks are compiled with nothing but a C compiler, and the user is told when they are not.
 
 Usage: compiled_test.py STARLING [UNITTEST OPTION]…

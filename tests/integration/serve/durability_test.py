@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """No accepted job is lost, and each credential opens only what it should.
 
 Usage: durability_test.py STARLING [UNITTEST OPTION]…

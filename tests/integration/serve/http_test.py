@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The job server follows HTTP, and requests that wait do not delay others.
 
 Usage: http_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Jobs come to their results beside workers and servers that die or lie.
 
 Usage: jobs_test.py STARLING [UNITTEST OPTION]…

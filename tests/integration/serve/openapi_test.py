@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The server answers as its OpenAPI file says, whatever Schemathesis sends.
 
 Usage: openapi_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """POST /api/v1/predict answers as `starling predict` does.
 
 Usage: predict_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Workers and clients behind a real nginx, and on a slow line.
 
 usage: proxy_test.py STARLING

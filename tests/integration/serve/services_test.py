@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What is written for systemd, Kubernetes and Slurm; copies of a swarm; an upgrade in turns.
 
 Usage: services_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The live page, the REST interface around a training, who is refused, and what Prometheus sees.
 
 Usage: site_test.py STARLING [UNITTEST OPTION]…   leaves screenshots beside npm's folder

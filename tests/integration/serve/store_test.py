@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The job store on small and full disks, and beside a reader.
 
 Usage: store_test.py STARLING [UNITTEST OPTION]…

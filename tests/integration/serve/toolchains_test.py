@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Tasks built by clang, Emscripten, AssemblyScript and Rust give Node's result on both engines.
 
 Usage: toolchains_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """How `starling worker` starts and ends, and what it leaves behind.
 
 usage: worker_test.py STARLING

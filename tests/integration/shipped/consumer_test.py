@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """C++ programs find the installed library with CMake and pkg-config, and run.
 
 Usage: consumer_test.py PLACE TEST_DATA [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Every swarm file in examples/ is installed, and runs from there to the end of round 1.
 
 Usage: examples_test.py PLACE TEST_DATA [UNITTEST OPTION]…

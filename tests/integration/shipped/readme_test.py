@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The README's commands and its Python example run as they stand there, from the prefix.
 
 Usage: readme_test.py PLACE TEST_DATA [UNITTEST OPTION]…

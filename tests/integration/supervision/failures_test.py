@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """An actor of each kind throws once in the real program. Usage: failures_test.py STARLING"""
 import contextlib
 import fcntl

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A real Prometheus alerts on the mailbox of a slow aggregator, and the dashboard shows it.
 
 Usage: mailbox_alert_test.py PYTHON_PACKAGE_FOLDER

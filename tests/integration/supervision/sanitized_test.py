@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Ordinary work of every kind of process, each to its orderly end, for a sanitizer to watch.
 
 Usage: sanitized_test.py STARLING

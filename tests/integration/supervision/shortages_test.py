@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A host, a site, a hub and a job server work while they are short of threads, descriptors, memory
 or disk. Each goes on afterwards, or has exited with the cause. Usage: shortages_test.py STARLING
 """

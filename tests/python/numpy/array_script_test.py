@@ -2,7 +2,6 @@
 import json
 import signal
 import subprocess
-import sys
 
 import numpy as np
 import pytest
@@ -178,7 +177,6 @@ def test_what_cannot_work_is_rejected(folder, flag, status, words):
     assert words in folder.said + result.get("detail", "")
 
 
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="its fixture needs Python 3.11")
 @pytest.mark.filterwarnings("ignore")
 def test_a_federation_gives_the_same_model_and_the_figures_that_may_leave(folder):
     here = folder.run("--report", "run")

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Writes links.hex anew: the bytes of docs/protocols/links.md and nat.md, a second time.
 
 Usage: make_links.py > links.hex

@@ -9,12 +9,8 @@ import os
 import pathlib
 import re
 import sys
+import tomllib
 from typing import Any, Iterator, Mapping, Sequence, Union
-
-if sys.version_info >= (3, 11):
-    import tomllib
-else:
-    import tomli as tomllib  # a dependency of flwr
 
 Value = Union[bool, int, float, str]
 Overrides = Union[str, Sequence[str], Mapping[str, Any], None]

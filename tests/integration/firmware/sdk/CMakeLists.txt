@@ -1,12 +1,13 @@
 # Builds the ESP-IDF example of the package at PACKAGE for one of QEMU's machines, and writes an
 # Arduino platform for that machine, which compiles as ARDUINO_STANDARD. See stand_in.h.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 cmake_path(SET root NORMALIZE ${CMAKE_CURRENT_LIST_DIR}/../../../..)
 set(BOARD rv32imc CACHE STRING "")
 set(ARDUINO_STANDARD gnu++2b CACHE STRING "")
 set(ARDUINO_MCU rv32imc CACHE STRING "")
 include(${root}/deploy/firmware/boards/${BOARD}/board.cmake)
 project(stand_in_sdk C CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none
 
 set(core ${PROJECT_BINARY_DIR}/hardware/qemu/riscv/cores/stand_in)
 foreach(header Arduino bootloader_random driver/uart esp_random esp_system freertos/FreeRTOS

@@ -5,7 +5,7 @@ target_link_libraries(remote_agent PRIVATE
 
 set(npm ${PROJECT_BINARY_DIR}/npm-knowledge)
 set(module ${PROJECT_BINARY_DIR}/javascript/starling-agent.mjs)
-set(node node ${node_websocket} --no-warnings)
+set(node node --no-warnings)
 set(variables PROGRAM=$<TARGET_FILE:starling> REMOTE_AGENT=$<TARGET_FILE:remote_agent>
   AGENT_MODULE=${module} NODE_PATH=${npm}/node_modules PYTHONPATH=${PROJECT_BINARY_DIR}/python)
 

@@ -134,7 +134,7 @@ function remoteAgent(command, ...args) {
 }
 
 export const cppAgent = (options = {}) => remoteAgent(REMOTE_AGENT, JSON.stringify(options));
-export const pythonAgent = (options) => remoteAgent('/usr/bin/python3',
+export const pythonAgent = (options) => remoteAgent('python3',
   join(import.meta.dirname, 'remote_agent.py'), JSON.stringify(options));
 
 /** An empty page of its own origin in a new Chromium, and the list of its uncaught errors. */

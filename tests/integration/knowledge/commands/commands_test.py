@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`starling coordinator` and `starling agent`, as real processes on loopback.
 
 Usage: commands_test.py STARLING [UNITTEST OPTION]…

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Writes envelopes.hex anew: the envelope from its page, a second time, over libsodium alone.
 
 Usage: make.py > envelopes.hex

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Writes sealed_file.hex anew: the sealed file from its page, a second time, over libsodium alone.
 
 Usage: seal_file.py > sealed_file.hex

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Writes host_frames.hex anew: what hosts say to each other, from its pages, a second time.
 
 Usage: make_frames.py > host_frames.hex

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Writes members.hex anew: what members say to each other, from its page, a second time.
 
 Usage: make_members.py > members.hex
