@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "messages/types/defaulted.hpp"
 #include "messages/types/reader_version.hpp"
 
 // What is learned from, and who has which part of it. Defaults are those of the swarm file.
@@ -92,7 +93,7 @@ struct csv {
 
   std::filesystem::path path{};
   std::string label{};  ///< Name of the label column; empty: the last.
-  double test_fraction = 0.2;
+  defaulted<double> test_fraction = defaulted<double>::unset(0.2);
   bool regression = false;  ///< Targets are real numbers, not classes.
   scaling scale = scaling::standard;
   std::vector<given_scale> given{};  ///< Columns that are not here stay as they are.
@@ -114,8 +115,9 @@ struct csv {
   std::string where{};               ///< The condition that a row must meet; empty: none.
   reader_version reader{};
   std::string group{};  ///< The column whose equal values are held out together; empty: found out.
-  double validation_fraction = 0;  ///< Of the rows, which judge the rounds instead of the test set.
-  bool detect_regression = false;  ///< A label with many different numbers is a quantity.
+  /// Of the rows, which judge the rounds instead of the test set.
+  defaulted<double> validation_fraction{};
+  defaulted<bool> detect_regression{};  ///< A label with many different numbers is a quantity.
   /// The table itself, instead of a file; `path` then only names it. It is no key.
   std::shared_ptr<const std::vector<optimizers::memory_column>> in_memory{};
   /// That of the model or checkpoint which the run continues; null: it is decided. It is no key.

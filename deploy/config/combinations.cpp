@@ -29,7 +29,8 @@ std::vector<std::string> keys_set(const swarm_options& options, std::string_view
   for (const key& one : keys()) {
     const bool named = whole_section ? one.path.starts_with(pattern) : one.path == pattern;
     if (whole_section && one.path == "data.name") continue;  // it is for the sites
-    if (named && one.belongs(options) && !holds_default(one, options)) paths.push_back(one.path);
+    if (named && !one.is_retired && one.belongs(options) && !holds_default(one, options))
+      paths.push_back(one.path);
   }
   return paths;
 }

@@ -193,7 +193,7 @@ const section* find_section(std::string_view path) {
 std::vector<std::string> names_below(std::string_view path, const swarm_options* holding) {
   std::vector<std::string> names;
   for (const key& one : keys()) {
-    if (one.section == path && (holding == nullptr || one.belongs(*holding))) {
+    if (one.section == path && !one.is_retired && (holding == nullptr || one.belongs(*holding))) {
       names.push_back(one.name);
     }
   }
@@ -243,7 +243,9 @@ std::string nearest_key(std::string_view path) {
     }
   };
   for (const section& one : sections()) consider(one.path);
-  for (const key& one : keys()) consider(one.path);
+  for (const key& one : keys()) {
+    if (!one.is_retired) consider(one.path);
+  }
   if (!best.empty()) return best;
   for (const key& one : keys()) {  // The right word in the wrong section.
     if (one.name == synonym_of(last_word(path)) && !one.chooses()) return one.path;

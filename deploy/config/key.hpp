@@ -70,6 +70,7 @@ struct key {
   /// None where the key does not belong to the kind that is held.
   std::function<std::optional<std::string>(const swarm_options&)> write;
   bool binds_hosts = false;  ///< It is in a section that an application has added.
+  bool is_retired = false;   ///< It is accepted and hashed, but not listed: see retired_keys.hpp.
   // From its `key_head`.
   set_by who{};
   hold holds{};
@@ -159,6 +160,16 @@ struct plain_finder : finder<T> {
             static_cast<std::conditional_t<std::is_convertible_v<Find, pointer>, pointer, Find&>>(
                 find)) {}
 };
+
+/// The value of a member, whether or not it is `defaulted`.
+template <class T>
+T* value_in(T& member) {
+  return &member;
+}
+template <class T>
+T* value_in(defaulted<T>& member) {
+  return &member.value();
+}
 
 /// A key that stands for something in each kind that has it.
 template <class T>

@@ -5,7 +5,7 @@
 #include <set>
 #include <string_view>
 
-#include "deploy/config/editions.hpp"
+#include "deploy/config/retired_keys.hpp"
 
 namespace starling::deploy {
 namespace {

@@ -15,9 +15,8 @@ std::vector<const key*> lasting_keys(const swarm_options& options);
 /// Whether the first release had it.
 bool was_there_first(const key& one);
 
-/// Whether it has the value that a file which says nothing of it gives it, beside the same kind.
-/// These are the defaults of edition 1. The edition itself always holds its default, so that no
-/// hash or comparison sees its number.
+/// Whether it has its base value: that of its struct, beside the same kind. Stored hashes omit base
+/// values, so a better default is a row in defaults.cpp. No hash sees the edition of a file.
 bool holds_default(const key& one, const swarm_options& options);
 
 /// Whether the library has gained this key since release 45f705ae, and it holds its default.

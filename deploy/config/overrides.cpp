@@ -54,7 +54,8 @@ std::string accepted_variables(std::string_view name) {
   std::vector<std::string> names;
   for (const key& one : keys()) {
     const std::string top = one.path.substr(0, one.path.find('.'));
-    if (name.starts_with(environment_name(top))) names.push_back(environment_name(one.path));
+    if (name.starts_with(environment_name(top)) && !one.is_retired)
+      names.push_back(environment_name(one.path));
   }
   return listed(names);
 }
@@ -106,6 +107,7 @@ messages::result<std::vector<override_value>, config_error> environment_override
 std::vector<std::string> override_words() {
   std::vector<std::string> all;
   for (const key& one : keys()) {
+    if (one.is_retired) continue;
     const bool takes_words = one.chooses() || one.type == "switch" || one.type == "word";
     std::string_view words = takes_words ? std::string_view(one.accepted) : "";
     do {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "deploy/config/combinations.hpp"
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/overrides.hpp"
 
@@ -22,8 +22,8 @@ key unless its default is shown as *required*.
 - `starling config PRESET --print` prints all effective values.
 - `starling help KEY` describes one key or section.
 
-This page explains the [syntax](#syntax), lists the keys of each section and the defaults that
-[editions](#editions) change, and ends with the
+This page explains the [syntax](#syntax), lists the keys of each section and the
+[defaults that depend on the run](#defaults), and ends with the
 [combinations](#combinations) of settings that are rejected or have no effect.
 
 | Section | Contents |
@@ -178,6 +178,7 @@ std::string explained_key(std::string_view path) {
       text += (first ? "" : ", " + each.kind + ": ") + each.value;
     }
   }
+  for (const auto& line : conditional_defaults_of(*one)) text += "\n            " + line;
   if (const auto kinds = kinds_cell(*one); !kinds.empty()) text += "\n  only for  " + kinds;
   for (const auto& each : one->alternatives) {
     text += "\n  " + each.name + ": " + each.sentence;
@@ -199,13 +200,13 @@ std::string reference_markdown() {
             "|---|---|---|---|---|---|\n";
     std::string below;
     for (const key& one : keys()) {
-      if (one.section != part.path) continue;
+      if (one.section != part.path || one.is_retired) continue;
       text += key_row(one);
       below += details(one);
     }
     text += below;
   }
-  return text + editions_markdown() + combinations_markdown();
+  return text + defaults_markdown() + combinations_markdown();
 }
 
 }  // namespace starling::deploy

@@ -1,15 +1,17 @@
 #include "deploy/config/swarm_file.hpp"
 
+#include <algorithm>
 #include <array>
 #include <system_error>
 #include <utility>
 
 #include "aggregation/catalogue/rules.hpp"
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/key_registry.hpp"
 #include "deploy/config/lasting_keys.hpp"
 #include "deploy/config/presets.hpp"
+#include "deploy/config/retired_keys.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
 
 namespace starling::deploy {
@@ -160,16 +162,11 @@ class applier {
   }
 
  private:
-  /// An error in the edition is reported with the other values.
   void assume_table(const std::vector<setting>& all) {
-    bool has_table_key = false;
-    for (const setting& s : all) {
-      if (s.what->path == edition_path)
-        static_cast<void>(s.what->read(s.given, s.folder, options_));
-      has_table_key = has_table_key || s.what->path == "data.path" || s.what->path == "data.label";
-    }
-    if (has_table_key && assumes_table(options_.edition) && !chosen_.contains("data.kind"))
-      options_.data = dataset::csv{};
+    const bool has_table_key = std::ranges::any_of(all, [](const setting& s) {
+      return s.what->path == "data.path" || s.what->path == "data.label";
+    });
+    if (has_table_key && !chosen_.contains("data.kind")) options_.data = dataset::csv{};
   }
 
   problem apply_value(const setting& s) {
@@ -254,6 +251,17 @@ void read_printed_radius(const std::vector<setting>& all, swarm_options& options
     clipping->radius = rule::centered_clipping::unstated_radius;
 }
 
+/// A file that states every key has the old values by itself. Any other would silently change.
+problem refuse_edition_1(const swarm_file& file, swarm_options as_written,
+                         const std::vector<setting>& all) {
+  for (const setting& s : all) {
+    if (s.rank == 0) mark_key_stated(as_written, s.what->path);
+  }
+  const auto missing = missing_printed_key(as_written);
+  if (!missing) return std::nullopt;
+  return error_at(file, edition_path, *missing + " is not stated, and " + edition_1_remedy());
+}
+
 privacy_options::mention privacy_mention(const swarm_file& file) {
   using mention = privacy_options::mention;
   if (file.positions.contains("privacy.epsilon")) return mention::section;
@@ -279,7 +287,7 @@ config_error missing_file(const std::filesystem::path& path, config_error error)
 
 messages::result<swarm_file, config_error> read_swarm_document(
     node document, const std::string& name, const std::filesystem::path& folder,
-    std::span<const override_value> overrides) {
+    std::span<const override_value> overrides, default_set set) {
   swarm_file file;
   file.name = name;
   std::vector<setting> all;
@@ -289,7 +297,11 @@ messages::result<swarm_file, config_error> read_swarm_document(
   applier alone(file.options);
   problem wrong = alone.apply(all);
   if (!wrong && overrides.empty()) wrong = alone.missing(name);
-  if (!wrong && !overrides.empty()) wrong = apply_overrides(all, overrides, file);
+  if (wrong) return messages::failure{*wrong};
+  const auto as_written = file.options;
+  if (!overrides.empty()) wrong = apply_overrides(all, overrides, file);
+  if (!wrong && set == default_set::current && file.options.defaults.named_edition == 1)
+    wrong = refuse_edition_1(file, as_written, all);
   if (wrong) return messages::failure{*wrong};
   file.options.privacy.mentioned = privacy_mention(file);
   if (file.options.split.enabled() && !file.positions.contains("topology.kind") &&
@@ -299,30 +311,31 @@ messages::result<swarm_file, config_error> read_swarm_document(
   file.options.rounds.deadline_given = file.positions.contains("rounds.deadline");
   file.options.script.steps_given = file.positions.contains("strategy.local_steps");
   read_printed_radius(all, file.options);
-  file.options.edition.stated_sections.clear();
-  for (const setting& s : all) file.options.edition.stated_keys.push_back(s.what->path);
-  apply_edition(file.options);
+  file.options.defaults.stated_sections.clear();
+  file.options.defaults.set = set;
+  for (const setting& s : all) mark_key_stated(file.options, s.what->path);
+  apply_defaults(file.options);
   return file;
 }
 
 messages::result<swarm_file, config_error> read_swarm_text(
     std::string_view text, const std::string& name, const std::filesystem::path& folder,
-    std::span<const override_value> overrides) {
+    std::span<const override_value> overrides, default_set set) {
   auto document = parse_document(text, name);
   if (!document) return messages::failure{document.error()};
-  return read_swarm_document(*std::move(document), name, folder, overrides);
+  return read_swarm_document(*std::move(document), name, folder, overrides, set);
 }
 
 messages::result<swarm_file, config_error> read_swarm_file(
-    const std::filesystem::path& path, std::span<const override_value> overrides) {
+    const std::filesystem::path& path, std::span<const override_value> overrides, default_set set) {
   auto document = parse_document_file(path, "a swarm file");
   std::error_code error;
   if (!document && path != standard_input && !std::filesystem::exists(path, error)) {
     return messages::failure{missing_file(path, document.error())};
   }
   if (!document) return messages::failure{document.error()};
-  auto file =
-      read_swarm_document(*std::move(document), document_name(path), path.parent_path(), overrides);
+  auto file = read_swarm_document(*std::move(document), document_name(path), path.parent_path(),
+                                  overrides, set);
   if (file && path != standard_input) file->options.source_file = absolute(path, error);
   return file;
 }
@@ -365,7 +378,10 @@ bool is_better_unset(const key& one, const swarm_options& options) {
 }  // namespace
 
 std::string to_yaml(const swarm_options& options) {
-  return to_yaml(options, keys_to_write(options));
+  auto all = keys_to_write(options);
+  std::erase_if(
+      all, [&](const key* one) { return one->is_retired && !is_needed_in_file(*one, options); });
+  return to_yaml(options, all);
 }
 
 std::string to_stable_yaml(const swarm_options& options) {

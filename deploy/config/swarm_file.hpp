@@ -27,23 +27,24 @@ struct swarm_file {
 
 /// Reads a swarm file, or standard input for "-", and what overrides it. The file has to be right
 /// on its own. Where an override chooses another kind, the file's keys that only the old kind has
-/// are left out.
+/// are left out. `set` is an earlier one only for a file that Starling has stored.
 ///
 /// Errors: the file is missing, unreadable, larger than 1 MiB, not YAML, not a map; a key is
 ///         unknown, given twice, of the wrong type, unit or range, foreign to the chosen kind, or
 ///         missing where the kind needs it. The first is reported.
 messages::result<swarm_file, config_error> read_swarm_file(
-    const std::filesystem::path& path, std::span<const override_value> overrides = {});
+    const std::filesystem::path& path, std::span<const override_value> overrides = {},
+    default_set set = default_set::current);
 
 /// The same for a text at hand; relative paths in it are relative to `folder`.
 messages::result<swarm_file, config_error> read_swarm_text(
     std::string_view text, const std::string& name, const std::filesystem::path& folder,
-    std::span<const override_value> overrides = {});
+    std::span<const override_value> overrides = {}, default_set set = default_set::current);
 
 /// The same for a document that has been read already, or for a part of one.
 messages::result<swarm_file, config_error> read_swarm_document(
     node document, const std::string& name, const std::filesystem::path& folder,
-    std::span<const override_value> overrides = {});
+    std::span<const override_value> overrides = {}, default_set set = default_set::current);
 
 /// The effective configuration: every key that the chosen kinds have. Paths are absolute.
 ///

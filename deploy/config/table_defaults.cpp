@@ -12,7 +12,7 @@ namespace starling::deploy {
 namespace {
 
 bool states_key(const swarm_options& o, std::string_view path) {
-  return std::ranges::count(o.edition.stated_keys, path) > 0;
+  return std::ranges::count(o.defaults.stated_keys, path) > 0;
 }
 
 bool has_small_model(const swarm_options& o, swarm_use use) {
@@ -99,8 +99,7 @@ bool may_choose_optimizer(const swarm_options& o, swarm_use use) {
 
 bool has_chosen_optimizer(const swarm_options& o, swarm_use use) {
   return learns_from_table(o, use) &&
-         std::ranges::count(o.edition.applied, "strategy.kind",
-                            &edition_options::applied_default::key) > 0;
+         std::ranges::count(o.defaults.applied, "strategy.kind", &applied_default::key) > 0;
 }
 
 bool may_scale_decay(const swarm_options& o, swarm_use use) {

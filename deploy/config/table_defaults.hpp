@@ -2,9 +2,9 @@
 
 #include <string>
 
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
 
-// Where the defaults of an edition for tables apply. Each sees the values of the rows above it.
+// Where the defaults for tables apply. Each sees the values of the rows above it.
 
 namespace starling::deploy {
 

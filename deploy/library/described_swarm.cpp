@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/core/swarm/prepare.hpp"
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/config/overrides.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"

@@ -6,6 +6,7 @@
 #include "actors/audit/manifest/directory_driver.hpp"
 #include "actors/network/host_data_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 
 namespace starling::deploy {
@@ -79,7 +80,7 @@ std::string refuse_list_change(const swarm_options& running, const swarm_options
   if (!running.checkpoint.enabled() || !running.checkpoint.automatic)
     return "it needs checkpoint.automatic and a checkpoint.path";
   const auto before = trajectory_settings(running);
-  const auto after = trajectory_settings(next);
+  const auto after = trajectory_settings(with_defaults(next, running.defaults.set));
   auto keys = actors::differing_keys(after, before);
   std::erase_if(keys, [](const auto& key) { return key == "hosts.list" || key == "swarm.nodes"; });
   if (!keys.empty())

@@ -1,7 +1,8 @@
 #include "deploy/library/swarm_builder.hpp"
 
 #include "actors/core/compatibility/swarm_facts.hpp"
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
+#include "deploy/config/retired_keys.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/whole_run.hpp"
 
@@ -89,7 +90,7 @@ training swarm::fit(dataset::csv table) const {
   auto options = options_;
   options.own.erase("data");
   options.data = std::move(table);
-  std::erase(options.edition.stated_sections, "");  // a default of edition 1 is no choice here
+  std::erase(options.defaults.stated_sections, "");  // a base value is no choice here
   return make(std::move(options), own_);
 }
 
@@ -122,7 +123,7 @@ training swarm::compute(std::shared_ptr<const actors::program_inputs> inputs) co
 }
 
 swarm_builder::swarm_builder() {
-  options_.edition.stated_sections.clear();
+  options_.defaults.stated_sections.clear();
 }
 swarm_builder::swarm_builder(swarm_options options) : options_(std::move(options)) {
   deploy::mark_all_stated(options_);
@@ -218,7 +219,10 @@ swarm_builder swarm_builder::hosts(hosts_options value) && {
 }
 
 swarm_builder& swarm_builder::edition(unsigned number) & {
-  options_.edition.number = number;
+  if (number == 1) throw invalid_swarm(deploy::edition_path, deploy::edition_1_remedy());
+  if (number != 2)
+    throw invalid_swarm(deploy::edition_path, "there is no edition " + std::to_string(number));
+  options_.defaults.named_edition = number;
   return *this;
 }
 swarm_builder& swarm_builder::host_list(std::vector<host_options> list) & {
@@ -231,7 +235,7 @@ swarm_builder& swarm_builder::name(std::string value) & {
 }
 swarm_builder& swarm_builder::nodes(std::size_t count) & {
   options_.nodes = count;
-  options_.edition.stated_keys.emplace_back("swarm.nodes");
+  options_.defaults.stated_keys.emplace_back("swarm.nodes");
   return *this;
 }
 swarm_builder& swarm_builder::seed(std::uint64_t value) & {
@@ -378,8 +382,8 @@ swarm_builder swarm_builder::split(split_options value) && {
 swarm swarm_builder::build() const {
   deploy::check_bounds(options_);
   auto effective = options_;
-  deploy::apply_edition(effective,
-                        {.own_topology = own_.graph != nullptr, .own_links = own_.has_links});
+  deploy::apply_defaults(effective,
+                         {.own_topology = own_.graph != nullptr, .own_links = own_.has_links});
   if (options_.program.enabled())
     return {std::move(effective), own_, links_};  // its run checks the rest
   // `train` and `minimise` may replace the task, so the swarm is checked with the default one.

@@ -57,13 +57,13 @@ class swarm {
                                optimizers::evaluator evaluate = {}) const;
 
   [[nodiscard]] training train(external_trainers trainers) const;
-  /// Learns the label of a table, which may be a file or come from `to_table`. With edition 2,
-  /// Starling chooses the model, the optimizer and the length of the run.
+  /// Learns the label of a table, which may be a file or come from `to_table`. Starling chooses
+  /// the model, the optimizer and the length of the run.
   [[nodiscard]] training fit(dataset::csv table) const;
 
   /// Looks for the least value of an objective, by the library's name for it or of one's own:
   /// `objective::function{"rastrigin", 10}` or `std::make_shared<my_objective>()`,
-  /// `strategy::pso{}` or a population_factory. An empty one stands for the edition's optimizer: a
+  /// `strategy::pso{}` or a population_factory. An empty one stands for the default optimizer: a
   /// particle swarm for islands, and CMA-ES in a shared search.
   [[nodiscard]] training minimise(objective_choice what,
                                   optimizer_choice how = actors::population_factory()) const;
@@ -102,8 +102,7 @@ class swarm_builder {
   swarm_builder& operator=(swarm_builder&&) noexcept;
   ~swarm_builder();
 
-  /// The table of defaults for what no other step sets; use 2 in a new program. A struct sets all
-  /// its members, except an empty `std::optional`.
+  /// 2 has no effect. Throws: invalid_swarm for any other number.
   swarm_builder& edition(unsigned number) &;
   swarm_builder& name(std::string value) &;
   swarm_builder& nodes(std::size_t count) &;
@@ -132,7 +131,7 @@ class swarm_builder {
   swarm_builder& heartbeat(heartbeat_options value) &;
   /// The processes that the swarm spans; each says with `training::as_host` which it is.
   swarm_builder& hosts(hosts_options value) &;
-  /// Sets only `hosts.list`, and leaves the rest of that section to the edition.
+  /// Sets only `hosts.list`.
   swarm_builder& host_list(std::vector<host_options> list) &;
   /// Differential privacy: `privacy({.epsilon = 3, .delta = 1e-5})`.
   swarm_builder& privacy(privacy_options value) &;

@@ -1,13 +1,13 @@
 #include "deploy/library/training.hpp"
 
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/library/whole_run.hpp"
 
 namespace starling {
 
 training& training::max_rounds(std::uint64_t rounds) & {
   options_.rounds.max = rounds;
-  options_.edition.stated_keys.emplace_back("rounds.max");
+  options_.defaults.stated_keys.emplace_back("rounds.max");
   return *this;
 }
 training& training::max_evaluations(std::uint64_t calls) & {
@@ -36,7 +36,7 @@ training& training::until_return(double mean_return) & {
 }
 training& training::patience(std::uint64_t rounds, double min_delta) & {
   options_.rounds.patience = rounds;
-  options_.edition.stated_keys.emplace_back("rounds.patience");
+  options_.defaults.stated_keys.emplace_back("rounds.patience");
   options_.rounds.min_delta = min_delta;
   return *this;
 }

@@ -20,13 +20,15 @@
 #include "actors/core/topology/graph.hpp"
 #include "actors/exchange/shards/exchange_choice.hpp"
 #include "deploy/config/combinations.hpp"
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/config/key.hpp"
+#include "deploy/config/retired_keys.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/divergence.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/extension/start_inputs.hpp"
 #include "deploy/library/model_record.hpp"
+#include "deploy/library/resume/unfinished_run.hpp"
 #include "deploy/library/start_point.hpp"
 #include "deploy/library/state/checkpoint_writer_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
@@ -120,11 +122,6 @@ bool searches(const swarm_options& options, const actors::plug_ins& own) {
          (!own.strategies && !std::holds_alternative<objective::none>(options.objective));
 }
 
-swarm_options with_edition(swarm_options options, const actors::plug_ins& own) {
-  apply_edition(options, use_of_swarm(own));
-  return options;
-}
-
 void add_earlier_rounds(const run_result& earlier, run_result& into) {
   const auto first = into.per_round.empty() ? UINT64_MAX : into.per_round.front().round;
   const auto end = std::ranges::lower_bound(earlier.per_round, first, {}, &round_report::round);
@@ -157,7 +154,8 @@ swarm_options with_start(swarm_options options, const actors::plug_ins& own,
 }  // namespace
 
 whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wishes)
-    : options_(with_edition(with_start(std::move(options), own, wishes), own)),
+    : is_new_with_current_defaults_(options.defaults.set == default_set::current),
+      options_(as_begun(with_start(std::move(options), own, wishes), use_of_swarm(own), wishes)),
       wishes_(std::move(wishes)),
       key_(checked_key_of(options_, wishes_.report.has_value())),
       checkpoints_(usable_store(options_)) {
@@ -165,13 +163,8 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
   if (wishes_.host && !modules().join_hosts)
     throw invalid_swarm("--as", modules().join_hosts.why_missing());
   check_bounds(options_);
-  for (const auto& entry : apply_edition(options_, use_of_swarm(own))) {
-    tell(run_news::kind::warning,
-         "the edition's " + entry +
-             " is not used, because a struct of the program sets all its keys; set the member, or "
-             "use swarm_builder::host_list or a swarm file",
-         {run_cause::ignored_setting, edition_path});
-  }
+  for (const auto& text : retired_key_warnings(options_))
+    tell(run_news::kind::warning, text, {run_cause::ignored_setting});
   reject_outputs_over_inputs(options_, wishes_);
   if (wishes_.metrics || wishes_.collector) add_service(modules().open_metrics);
   recording_ = recorder_options_of(wishes_);

@@ -51,6 +51,8 @@ class whole_run {
   whole_run& operator=(const whole_run&) = delete;
 
   [[nodiscard]] const actors::prepared& ready() const { return ready_; }
+  /// With the defaults of the run: those of its checkpoint, if it continues one.
+  [[nodiscard]] const swarm_options& options() const { return options_; }
   /// What `ready` was prepared from.
   [[nodiscard]] swarm_options options(const actors::plug_ins& own) const;
   [[nodiscard]] const actors::plug_ins& plug_ins() const { return own_; }
@@ -118,6 +120,7 @@ class whole_run {
   void write_checkpoints(actors::run_settings& settings);
   void add_service(const registry::service& make) { services_.push_back(make(state_)); }
 
+  bool is_new_with_current_defaults_;  ///< False for a plan, whose values never change.
   swarm_options options_;
   actors::plug_ins own_;
   run_wishes wishes_;

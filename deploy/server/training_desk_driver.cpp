@@ -3,6 +3,7 @@
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/resume/unfinished_run.hpp"
 #include "deploy/library/whole_run.hpp"
 #include "messages/threads/thread_driver.hpp"
 #include "optimizers/core/machine/memory.hpp"
@@ -32,7 +33,8 @@ override_value requested_override(const std::string& path, const web_json& value
 }
 
 /// The round of the checkpoint at this swarm's path, if the training can go on from it.
-std::optional<std::uint64_t> resumable_round(const swarm_options& options) {
+std::optional<std::uint64_t> resumable_round(const swarm_options& given) {
+  const auto options = as_begun(given, {}, {.resume = given.checkpoint.path});
   const auto store = checkpoint_store::of(options);
   if (!store || !store->writes()) return std::nullopt;
   const auto last = store->read(options.checkpoint.path);
@@ -82,7 +84,7 @@ void training_desk::resume() {
   const std::scoped_lock lock(mutex_);
   const auto own = read_file(web_json::object());
   const auto configuration = configuration_hash(own.options);
-  const auto last = training_record::read(what_.folder, configuration);
+  const auto last = training_record::read(what_.folder, own.options);
   const auto file = read_file(last.set);
   if (last.finished && serve_finished(file.options)) return;
   const auto round = resumable_round(file.options);
@@ -90,7 +92,7 @@ void training_desk::resume() {
   tell(run_news::kind::remark,
        "resumes its training after round " + std::to_string(*round) +
            (last.set.empty() ? "" : ", as it was requested with " + as_text(last.set)));
-  launch(file, {configuration, last.set, last.rule}, true);
+  launch(file, {last.configuration, last.set, last.rule}, true);
 }
 
 bool training_desk::serve_finished(const swarm_options& options) {
@@ -122,7 +124,7 @@ void training_desk::launch(const swarm_file& file, training_record record, bool 
   control_.attach(all->ready().run.live);
   if (!record.rule.empty()) change_rule(record.rule);
   update_record([&record](training_record& saved) { saved = std::move(record); });
-  site_.begun(file.options, all->described());
+  site_.begun(all->options(), all->described());
   stopping_ = false;
   running_ = true;
   const auto on_failure = [this](const std::exception_ptr& problem) {

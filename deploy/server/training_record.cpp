@@ -1,9 +1,11 @@
 #include "deploy/server/training_record.hpp"
 
+#include <algorithm>
 #include <exception>
 #include <system_error>
 #include <utility>
 
+#include "deploy/config/defaults.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/core/data/load.hpp"
@@ -12,13 +14,17 @@
 namespace starling::deploy {
 
 training_record training_record::read(const std::filesystem::path& folder,
-                                      const std::string& configuration) {
-  training_record record{configuration};
+                                      const swarm_options& options) {
+  training_record record{configuration_hash(options)};
   const auto text = read_whole(folder / "training.json");
   if (!text) return record;
   try {
     const auto saved = parse_object(*text);
-    if (saved.at("configuration") != configuration) return record;
+    const auto configuration = saved.at("configuration").get<std::string>();
+    // The same file had other defaults in an earlier release.
+    if (configuration != record.configuration &&
+        !std::ranges::contains(earlier_defaults(options), configuration, configuration_hash))
+      return record;
     return {configuration, saved.at("set").get<web_json::object_t>(),
             saved.at("rule").get<web_json::object_t>(), saved.at("finished").get<bool>()};
   } catch (const std::exception&) {

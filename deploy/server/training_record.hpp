@@ -18,9 +18,8 @@ struct training_record {
   web_json rule = web_json::object();  ///< The last change of its rule; empty: none.
   bool finished = false;               ///< Its report has been written.
 
-  /// The record in `folder` if it is of this configuration, else a fresh one.
-  static training_record read(const std::filesystem::path& folder,
-                              const std::string& configuration);
+  /// The record in `folder` if it is of this swarm, else a fresh one.
+  static training_record read(const std::filesystem::path& folder, const swarm_options& options);
   /// Returns what went wrong, or nothing.
   [[nodiscard]] std::string write(const std::filesystem::path& folder) const;
 };

@@ -4,7 +4,7 @@
 
 #include <cmath>
 
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/config/key.hpp"
 #include "optimizers/search/shared/journal_bytes.hpp"
 #include "tests/simulation/pair_parameters.hpp"
@@ -192,10 +192,9 @@ TEST_CASE("pairs: every feature in every topology") {
   }
 }
 
-TEST_CASE("pairs: edition 2 rejects no feature, in one process or between hosts") {
-  const auto rejection = [](swarm_options options, const actors::plug_ins& own, unsigned edition) {
-    options.edition.number = edition;
-    deploy::apply_edition(options);
+TEST_CASE("pairs: the defaults reject no feature, in one process or between hosts") {
+  const auto rejection = [](swarm_options options, const actors::plug_ins& own, default_set set) {
+    options = deploy::with_defaults(std::move(options), set);
     try {
       actors::plan_swarm(options, own, {});
     } catch (const invalid_swarm& error) {
@@ -217,7 +216,8 @@ TEST_CASE("pairs: edition 2 rejects no feature, in one process or between hosts"
         list.clear();
         for (std::size_t i = 0; i < hosts; ++i)
           list.push_back({"h" + std::to_string(i), "", i == 0 ? options->nodes - hosts + 1 : 1});
-        CHECK(rejection(*options, own, 2) == rejection(*options, own, 1));
+        CHECK(rejection(*options, own, default_set::current) ==
+              rejection(*options, own, default_set::stored));
       }
     }
   }

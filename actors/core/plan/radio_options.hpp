@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "messages/agent/change_coding.hpp"
+#include "messages/types/defaulted.hpp"
 #include "transports/radio/radio_options.hpp"
 
 namespace starling {
@@ -48,7 +49,7 @@ struct radio_options {
   std::filesystem::path key{};     ///< The gateway's key file.
   std::filesystem::path images{};  ///< Empty: where deploy/firmware/build.sh puts them.
   link::mqtt_options mqtt{};
-  bool shared_medium = false;  ///< Emulated LoRa agents hear each other's packets.
+  defaulted<bool> shared_medium{};  ///< Emulated LoRa agents hear each other's packets.
 };
 
 }  // namespace starling

@@ -13,12 +13,14 @@
 #include "actors/core/plan/radio_options.hpp"
 #include "actors/core/topology/topology.hpp"
 #include "aggregation/options.hpp"
+#include "messages/types/defaulted.hpp"
 #include "optimizers/core/server/options.hpp"
 #include "optimizers/options.hpp"
 #include "transports/channel/route_choice.hpp"
 #include "transports/emulation/emulation.hpp"
 
-/// One swarm, as a file or a program describes it. Defaults here are the defaults of the file.
+/// One swarm, as a file or a program describes it. A `defaulted` member, and a few others, get a
+/// default that depends on the run: see docs/reference/swarm-file.md#defaults.
 namespace starling {
 
 enum class round_mode : unsigned char { synchronous, semi_synchronous, asynchronous };
@@ -189,7 +191,7 @@ struct checkpoint_options {
   std::filesystem::path key{};         ///< The key file that seals it; empty: it is in the clear.
   std::filesystem::path passphrase{};  ///< Instead of a key: a file whose first line seals it.
   /// Saves when the run stops or waits, also without `every`, and resumes an unfinished run.
-  bool automatic = false;
+  defaulted<bool> automatic{};
 
   [[nodiscard]] bool enabled() const { return every > 0 || (automatic && !path.empty()); }
 };
@@ -256,7 +258,8 @@ struct hosts_options {
   std::chrono::microseconds start_within = std::chrono::seconds(60);
   std::chrono::microseconds finish_within = std::chrono::seconds(10);
   /// How long to wait for others to return where too few are left to go on.
-  std::chrono::microseconds return_within = std::chrono::seconds(60);
+  defaulted<std::chrono::microseconds> return_within =
+      defaulted<std::chrono::microseconds>::unset(std::chrono::seconds(60));
   std::chrono::microseconds heartbeat = std::chrono::seconds(1);
   std::chrono::microseconds silence_max = std::chrono::seconds(5);  ///< Then a peer is lost.
   std::size_t queue_max = std::size_t{128} << 20U;  ///< Bytes that wait for one host.
@@ -278,12 +281,12 @@ struct hosts_options {
   std::size_t minimum = 0;  ///< The fewest hosts with training nodes that a round needs.
   /// The hosts that take over the root of a tree if its host fails, by name.
   std::vector<std::string> backup_roots{};
-  bool agree_on_model = false;  ///< The run ends with a `run_result::swarm_model`.
-  bool through_root = false;    ///< The hosts of a star connect only to the root's host.
+  defaulted<bool> agree_on_model{};  ///< The run ends with a `run_result::swarm_model`.
+  defaulted<bool> through_root{};    ///< The hosts of a star connect only to the root's host.
   /// With `agree_on_model`: the run folder stands for that model. None: for the host's own.
   std::optional<bool> prefer_swarm_model{};
-  host_rule continue_with = host_rule::quorum;
-  bool sparse = false;  ///< A host connects only to its nodes' neighbours and a few others.
+  defaulted<host_rule> continue_with = defaulted<host_rule>::unset(host_rule::quorum);
+  defaulted<bool> sparse{};  ///< A host connects only to its nodes' neighbours and a few others.
 
   [[nodiscard]] bool needs_majority() const { return continue_with == host_rule::majority; }
 };
@@ -369,7 +372,7 @@ struct script_options {
   std::filesystem::path output{};  ///< Has the nodes' own folders. Empty: the working directory.
   bool divide_gpus = true;
   bool wait_for_model = false;
-  bool share_attached = false;
+  defaulted<bool> share_attached{};
 
   [[nodiscard]] bool enabled() const { return !file.empty() || !module.empty(); }
 };
@@ -400,19 +403,30 @@ struct search_options {
   std::optional<double> target{};                ///< Any search ends at this value or below.
 };
 
-/// Which table of defaults applies, and to which keys; see deploy/config/editions.hpp. A program
-/// chooses it with `swarm_builder::edition`, or in its swarm file.
-struct edition_options {
-  struct applied_default {
-    std::string key, before, value;
-  };
+/// Which defaults the keys get that nobody has set. Only what was stored has an earlier set.
+enum class default_set : unsigned char {
+  current,
+  stored,     ///< Of a file, program or plan that named no edition, up to release 0.5.0.
+  edition_2,  ///< Of one that named edition 2 in release 0.5.0.
+};
 
-  unsigned number = 1;
+struct applied_default {
+  std::string key, before, value;
+};
+
+/// What the user has set, and what is a default; see deploy/config/defaults.hpp.
+struct default_options {
+  default_set set = default_set::current;
+  /// Tells what release 0.5.0 made of the same file or program; 0: it names none.
+  unsigned named_edition = 0;
   std::vector<std::string> stated_keys{};
-  /// Those that a program has given as structs, where a stated default looks like no value. An
+  /// Those that a program has given as structs, where a stated base value looks like no value. An
   /// empty name stands for all sections.
   std::vector<std::string> stated_sections{std::string()};
   std::vector<applied_default> applied{};
+  std::map<std::string, std::string> retired{};  ///< The values of retired keys, for hashes.
+  /// The program has named no optimizer, and `default_set::stored` takes a particle swarm.
+  bool had_particle_swarm = false;
 };
 
 struct swarm_options {
@@ -457,7 +471,7 @@ struct swarm_options {
   script_options script{};
   std::string data_name{};  ///< `data.name`: the sites' data set, in a file for a federation.
   split_options split{};
-  edition_options edition{};
+  default_options defaults{};
   search_options search{};
 
   [[nodiscard]] bool needs_shared_search() const {

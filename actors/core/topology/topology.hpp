@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "messages/types/defaulted.hpp"
 #include "messages/types/result.hpp"
 #include "messages/types/strong.hpp"
 
@@ -28,7 +29,8 @@ struct gossip {
   std::size_t fanout = 2;
   bool pull = false;
   bool adaptive = false;
-  std::size_t neighbours = 0;  ///< The targets are drawn from so many fixed nodes; 0: from all.
+  /// The targets are drawn from so many fixed nodes; 0: from all.
+  defaulted<std::size_t> neighbours{};
 };
 struct ring {};
 struct mesh {};

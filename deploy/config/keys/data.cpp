@@ -123,11 +123,15 @@ void add_table_split(std::vector<key>& all) {
       real<double>({0, 1, false, true}),
       "The fraction of a table's rows that judges the rounds and stops the run. The test set then "
       "gives only the final figures.",
-      member, [](auto& d) -> decltype(&d.validation_fraction) { return &d.validation_fraction; }));
+      member, [](auto& d) -> decltype(value_in(d.validation_fraction)) {
+        return value_in(d.validation_fraction);
+      }));
   all.push_back(
       held_key({"data.detect_regression", set_by::anybody, hold::on_resume, scope::training},
                flag(), "Treat a label with more than ten different numbers as a quantity.", member,
-               [](auto& d) -> decltype(&d.detect_regression) { return &d.detect_regression; }));
+               [](auto& d) -> decltype(value_in(d.detect_regression)) {
+                 return value_in(d.detect_regression);
+               }));
 }
 
 void add_dictionary(std::vector<key>& all) {
@@ -199,10 +203,11 @@ void add_data(std::vector<key>& all) {
                          "Use the red, green and blue channels as inputs instead of greyscale.",
                          member, [](auto& d) -> decltype(&d.colour) { return &d.colour; }));
   add_data_files(all);
-  all.push_back(held_key({"data.test_fraction", set_by::anybody, hold::on_resume, scope::training},
-                         real<double>({0, 1, true, true}),
-                         "The fraction of the examples that is held out as the test set.", member,
-                         [](auto& d) -> decltype(&d.test_fraction) { return &d.test_fraction; }));
+  all.push_back(held_key(
+      {"data.test_fraction", set_by::anybody, hold::on_resume, scope::training},
+      real<double>({0, 1, true, true}),
+      "The fraction of the examples that is held out as the test set.", member,
+      [](auto& d) -> decltype(value_in(d.test_fraction)) { return value_in(d.test_fraction); }));
   all.push_back(held_key({"data.regression", set_by::anybody, hold::on_resume, scope::training},
                          flag(),
                          "Treat the targets as real numbers (regression) instead of classes.",

@@ -81,7 +81,7 @@ void add_population(std::vector<key>& all) {
                          "With `path`: write a checkpoint when the run is stopped or has to wait "
                          "for other hosts, also without `every`, and resume an unfinished run from "
                          "it without `--resume`.",
-                         [](auto& o) { return &o.checkpoint.automatic; }));
+                         [](auto& o) { return value_in(o.checkpoint.automatic); }));
   all.push_back(make_key({"checkpoint.key", set_by::file, hold::free, scope::programs_too},
                          path(true),
                          "The key file that encrypts the checkpoint, created by `starling keygen "

@@ -1,4 +1,5 @@
 #include "deploy/config/key.hpp"
+#include "deploy/config/retired_keys.hpp"
 #include "deploy/config/script_source.hpp"
 
 namespace starling::deploy {
@@ -76,14 +77,11 @@ std::vector<key> script_keys() {
       make_key(head("script.train", set_by::anybody), flag(),
                "False: the script gets no round to train, and only evaluates the starting model.",
                [](auto& o) { return &o.script.train; }),
-      make_key(head("script.wait_for_model", set_by::anybody), flag(),
-               "`attach` returns with the swarm's starting model, and `submit` with the aggregate. "
-               "Lightning exchanges before it validates an epoch.",
-               [](auto& o) { return &o.script.wait_for_model; }),
+      retired_switch(head("script.wait_for_model", set_by::anybody)),
       make_key(head("script.share_attached", set_by::anybody), flag(),
                "All modules that are passed to `attach` are aggregated, and not only the first. So "
                "is the average of Lightning's `WeightAveraging`.",
-               [](auto& o) { return &o.script.share_attached; })};
+               [](auto& o) { return value_in(o.script.share_attached); })};
 }
 
 }  // namespace starling::deploy

@@ -1,9 +1,9 @@
 #include <limits>
 
-#include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
+#include "deploy/config/retired_keys.hpp"
 
 // The swarm, its topology, its rounds and its links.
 
@@ -51,12 +51,12 @@ void add_topology(std::vector<key>& all) {
                "The number of nodes that each node sends to per round. It must be less than "
                "`swarm.nodes`; with one or two nodes, the default means all other nodes.",
                member, [](auto& t) -> decltype(&t.fanout) { return &t.fanout; }));
-  all.push_back(
-      held_key({"topology.neighbours", set_by::anybody, hold::free, scope::training},
-               whole<std::size_t>(0, 1'000),
-               "The targets of each round are drawn from this even number of fixed neighbours. 0 "
-               "draws them from all nodes.",
-               member, [](auto& t) -> decltype(&t.neighbours) { return &t.neighbours; }));
+  all.push_back(held_key(
+      {"topology.neighbours", set_by::anybody, hold::free, scope::training},
+      whole<std::size_t>(0, 1'000),
+      "The targets of each round are drawn from this even number of fixed neighbours. 0 "
+      "draws them from all nodes.",
+      member, [](auto& t) -> decltype(value_in(t.neighbours)) { return value_in(t.neighbours); }));
   all.push_back(held_key({"topology.pull", set_by::anybody, hold::all_hosts, scope::training},
                          flag(), "Push-pull gossip: each receiver replies with its own update.",
                          member, [](auto& t) -> decltype(&t.pull) { return &t.pull; }));
@@ -100,15 +100,6 @@ key work_max_key() {
                   [](auto& o) { return &o.rounds.work_max; });
 }
 
-key wait_for_emulation_key() {
-  return make_key(
-      {"rounds.wait_for_emulation", set_by::request, hold::free, scope::training},
-      or_word(flag(), "auto", "auto, true, false"),
-      "Without `deadline`: a round waits for `faults.work` and for messages on emulated "
-      "links as it does for real training and transfers. `auto` is false in edition 1.",
-      [](auto& o) { return &o.rounds.wait_for_emulation; });
-}
-
 void add_round_closing(std::vector<key>& all) {
   all.push_back(make_key({"rounds.max", set_by::anybody, hold::free, scope::training},
                          whole<std::uint64_t>(1, count_max), "The maximum number of rounds.",
@@ -140,7 +131,8 @@ void add_round_closing(std::vector<key>& all) {
       "The number of consecutive missed deadlines after which the run fails for lack of a quorum.",
       [](auto& o) { return &o.rounds.deadlines_missed_max; }));
   all.push_back(work_max_key());
-  all.push_back(wait_for_emulation_key());
+  all.push_back(retired_optional_switch(
+      {"rounds.wait_for_emulation", set_by::request, hold::free, scope::training}));
   all.push_back(
       make_key({"rounds.sample", set_by::anybody, hold::all_hosts, scope::training},
                real<double>({0, 1, true}),

@@ -7,7 +7,7 @@
 #include <stdexcept>
 
 #include "deploy/cli/inputs/swarm_paths.hpp"
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/script_source.hpp"
 #include "deploy/fleet/provision/host_faults.hpp"
@@ -275,18 +275,14 @@ class swarm_adapter {
 
   void set_defaults() {
     auto later = options_;
-    later.edition.number = 2;
-    later.edition.stated_keys.clear();
-    for (const auto& entry : file_.positions) later.edition.stated_keys.push_back(entry.first);
-    apply_edition(later);
+    apply_defaults(later);
     const auto set = [this](const char* path, const std::string& value) {
       const key& one = *find_key(path);
       if (states(path) || one.write(options_) == value) return;
       assign_scalar(one, value, options_);
       state(path);
     };
-    for (const char* path : {"hosts.agree_on_model", "hosts.prefer_swarm_model",
-                             "hosts.continue_with", "checkpoint.automatic"})
+    for (const char* path : {"hosts.agree_on_model", "hosts.continue_with", "checkpoint.automatic"})
       set(path, find_key(path)->write(later).value_or(""));
     set("hosts.start_within", "1h");
     set("hosts.return_within", "24h");

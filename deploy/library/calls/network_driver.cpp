@@ -10,7 +10,7 @@
 #include "actors/network/calls/call_coordinator.hpp"
 #include "actors/network/calls/call_server.hpp"
 #include "actors/network/calls/runtime/endpoint_driver.hpp"
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/library/calls/network_settings.hpp"
 #include "deploy/library/start_exchange_driver.hpp"
 #include "deploy/library/whole_run.hpp"
@@ -31,7 +31,7 @@ void connect_to_coordinator_only(actors::plan& run) {
 }
 
 actors::endpoint_place network_place(network_options options) {
-  deploy::apply_edition(options.swarm, {.has_rounds = false});
+  deploy::apply_defaults(options.swarm, {.has_rounds = false});
   deploy::check_bounds(options.swarm);
   for (auto& text : deploy::check_network_settings(options.swarm, options.host.has_value())) {
     if (options.on_news) options.on_news({run_news::kind::warning, std::move(text)});

@@ -8,6 +8,7 @@
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "deploy/library/resume/unfinished_run.hpp"
 #include "deploy/library/state/model_fingerprints.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
@@ -62,6 +63,8 @@ void whole_run::identify_run() {
   if (wishes_.host)
     run.checkpoint_notes[actors::own_nodes_note] =
         actors::own_nodes_text(options_, wishes_.host->name);
+  if (options_.defaults.set == default_set::current)
+    run.checkpoint_notes[current_defaults_note] = "yes";
   run.checkpoint_notes["settings"] = actors::to_lines(trajectory_settings(options_));
   run.agreement = std::make_shared<const actors::agreement_terms>(std::move(terms));
   if (run.privacy) add_service(modules().forecast_privacy);

@@ -1,5 +1,4 @@
 #include <span>
-#include <sstream>
 #include <system_error>
 #include <utility>
 
@@ -10,6 +9,7 @@
 #include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
 #include "actors/core/identity/run_identity.hpp"
+#include "deploy/library/resume/unfinished_run.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/model_fingerprints.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
@@ -22,25 +22,6 @@
 namespace starling::deploy {
 
 namespace {
-
-std::filesystem::path finished_runs_file(const swarm_options& options) {
-  return options.checkpoint.path.string() + ".finished";
-}
-
-/// A line of that file. No later start continues such a run.
-struct finished_run {
-  std::string nonce;  ///< Of the checkpoint that it has left, or "-".
-  std::string label;
-};
-
-std::vector<finished_run> finished_runs(const swarm_options& options) {
-  std::vector<finished_run> all;
-  const auto text = read_whole(finished_runs_file(options));
-  std::istringstream lines(text ? *text : "");
-  for (finished_run one; lines >> one.nonce >> std::ws && std::getline(lines, one.label);)
-    all.push_back(one);
-  return all;
-}
 
 /// False where the states no longer fit, as when shared data is dealt anew among other nodes.
 bool move_to_other_hosts(actors::checkpoint& saved, const swarm_options& options,
@@ -72,27 +53,14 @@ std::vector<std::byte> notices_in(const actors::checkpoint& saved) {
 }  // namespace
 
 void whole_run::find_own_checkpoint() {
-  std::error_code missing;
   const auto& path = options_.checkpoint.path;
   if (!options_.checkpoint.automatic || path.empty()) return;
-  const auto finished = finished_runs(options_);
-  for (const auto& one : finished) {
+  for (const auto& one : finished_runs(options_)) {
     if (wishes_.host) wishes_.host->finished_runs.push_back(one.label);
   }
-  if (wishes_.resume || !is_regular_file(path, missing)) return;
-  auto lenient = checkpoints_;
-  lenient.accept_other_sites();
-  const auto found = lenient.read(path);
-  if (!found || (found->round.value >= options_.rounds.max && !options_.has_shared_search()) ||
-      found->host != (wishes_.host ? wishes_.host->name : ""))
-    return;
-  // A shared search goes on if its budget has been raised.
-  const auto label_end = actors::run_label("", options_.last_round());
-  const auto has_finished = [&](const finished_run& one) {
-    return one.nonce == found->note("nonce") &&
-           (!options_.has_shared_search() || one.label.ends_with(label_end));
-  };
-  if (std::ranges::any_of(finished, has_finished)) return;
+  if (wishes_.resume) return;
+  const auto found = unfinished_checkpoint(options_, checkpoints_, wishes_);
+  if (!found) return;
   wishes_.resume = path;
   recording_.resumed_from = path.string();
   if (wishes_.before_list_change) return;
@@ -191,6 +159,11 @@ data_names whole_run::resume(actors::plug_ins& own) {
     tell(run_news::kind::warning, "a new run begins: " + change, {run_cause::began_again});
     wishes_.resume.reset();
     recording_.resumed_from.clear();
+    if (is_new_with_current_defaults_) {
+      options_ = with_defaults(std::move(options_), default_set::current, use_of_swarm(own));
+      checkpoints_ = checkpoint_store::of(options_).value();
+      checkpoints_.stream_states(options_);
+    }
     return {};
   }
   if (!read)

@@ -9,8 +9,10 @@
 #include "actors/audit/manifest/manifest.hpp"
 #include "actors/core/plan/plug_ins.hpp"
 #include "actors/core/reports/host_presence.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
+#include "deploy/library/resume/unfinished_run.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
@@ -28,6 +30,20 @@ bool same_run(const swarm_options& a, const swarm_options& b) {
   };
   return swarm_identity(a) == swarm_identity(b) && ends(a.rounds) == ends(b.rounds) &&
          a.search.evaluations == b.search.evaluations && a.search.target == b.search.target;
+}
+
+/// `text` is the swarm.yaml of a run folder.
+bool describes_same_run(const std::string& text, const std::filesystem::path& folder,
+                        const swarm_options& options) {
+  auto then = read_swarm_text(text, "swarm.yaml", folder, {}, default_set::stored);
+  if (!then) return false;
+  const auto edition = then->options.defaults.named_edition;
+  // Releases before 0.5.0 had neither key.
+  if (edition == 0 && then->positions.contains("checkpoint.automatic"))
+    return same_run(with_defaults(then->options, default_set::current), options);
+  if (edition == 2) then->options = with_defaults(then->options, default_set::edition_2);
+  const auto is_same = [&](const swarm_options& one) { return same_run(then->options, one); };
+  return is_same(options) || std::ranges::any_of(earlier_defaults(options), is_same);
 }
 
 /// None where it cannot be read, or is not encrypted as this run would encrypt it.
@@ -59,14 +75,14 @@ std::optional<std::string> finished_by_report(const swarm_options& options,
   if (!result->succeeded() && !others_finished) return std::nullopt;
   const auto configuration = read_report_file(folder / "swarm.yaml", key);
   if (!configuration) return std::nullopt;
-  const auto then = read_swarm_text(*configuration, "swarm.yaml", folder);
-  if (!then || !same_run(then->options, options)) return std::nullopt;
+  if (!describes_same_run(*configuration, folder, options)) return std::nullopt;
   return "the run is over: " + std::string(to_string(result->stopped_by)) + " after round " +
          std::to_string(result->rounds) + "; its report is in " + folder.string();
 }
 
-std::optional<actors::checkpoint> checkpoint_of_last_round(const swarm_options& options,
+std::optional<actors::checkpoint> checkpoint_of_last_round(const swarm_options& given,
                                                            const std::filesystem::path& file) {
+  const auto options = as_begun(given, {}, {.resume = file});
   if (options.program.enabled() || options.has_shared_search()) return std::nullopt;
   auto store = checkpoint_store::of(options);
   if (!store) return std::nullopt;

@@ -13,6 +13,7 @@
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/task/learning.hpp"
 #include "deploy/config/key.hpp"
+#include "deploy/config/retired_keys.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
@@ -96,6 +97,7 @@ std::string recorded_configuration(const actors::plug_ins& own, const swarm_opti
   for (const auto& section : without) text += "# " + section + ": of the program's own\n";
   std::vector<const key*> said;
   for (const key& one : keys()) {
+    if (one.is_retired && !is_needed_in_file(one, options)) continue;
     if (std::ranges::find(without, one.section) == without.end()) said.push_back(&one);
   }
   return text + to_yaml(options, said);

@@ -71,14 +71,14 @@ std::string first_swarm_identity(const swarm_options& options) {
   what.rounds.patience = 0;
   what.rounds.min_delta = 0;
   what.hosts.agree_on_model = false;
-  what.hosts.prefer_swarm_model.reset();
+  what.defaults.retired.erase("hosts.prefer_swarm_model");
   what.hosts.continue_with = host_rule::quorum;
   what.hosts.sparse = false;
   if (auto* gossip = std::get_if<topology::gossip>(&what.topology)) gossip->neighbours = 0;
   what.hosts.return_within = hosts_options{}.return_within;
   what.hosts.through_root = what.exchange.send_ahead = false;
   what.rounds.work_max = round_options{}.work_max;
-  what.rounds.wait_for_emulation.reset();
+  what.defaults.retired.erase("rounds.wait_for_emulation");
   what.checkpoint = {};
   what.compliance = {};
   what.evaluation = {};

@@ -193,8 +193,8 @@ std::vector<key> radio_keys() {
       make_key(
           {"radio.shared_medium", set_by::file, hold::free, scope::training}, flag(),
           "Emulated LoRa agents are behind one modem, and hear each other's packets. Otherwise "
-          "each has a medium of its own, as an image before release 0.5 needs.",
-          [](auto& o) { return &o.radio.shared_medium; }),
+          "each has a medium of its own.",
+          [](auto& o) { return value_in(o.radio.shared_medium); }),
       make_key(
           {"radio.key", set_by::file, hold::free, scope::training}, path(true),
           "The gateway's key file, created by `starling keygen`. Emulated agents do not need it.",

@@ -3,6 +3,7 @@
 #include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
 #include "deploy/config/keys/table_column.hpp"
+#include "deploy/config/retired_keys.hpp"
 
 // The processes of a swarm that spans several.
 
@@ -93,7 +94,7 @@ void add_host_timeouts(std::vector<key>& all) {
       "How long a host waits for lost hosts to return when the remaining hosts have at "
       "most half of the nodes, or too few for the aggregation rule. The run then ends "
       "with the result so far.",
-      [](auto& o) { return &o.hosts.return_within; }));
+      [](auto& o) { return value_in(o.hosts.return_within); }));
   all.push_back(make_key({"hosts.heartbeat", set_by::file, hold::free, scope::programs_too},
                          duration(std::chrono::milliseconds(10)),
                          "The interval between heartbeats on a connection.",
@@ -169,17 +170,13 @@ std::vector<key> host_keys() {
       {"hosts.agree_on_model", set_by::file, hold::free, scope::training}, flag(),
       "End with one model for the whole swarm, beside each host's own, and pool the hosts' figures "
       "of it. In gossip and rings, every host receives the final models of all nodes.",
-      [](auto& o) { return &o.hosts.agree_on_model; }));
-  all.push_back(
-      make_key({"hosts.prefer_swarm_model", set_by::file, hold::free, scope::training},
-               or_word(flag(), "auto", "auto, true, false"),
-               "With `agree_on_model`: `predict`, `evaluate`, `export` and `--start-from` take the "
-               "agreed model from the run folder, and not the host's own. `auto` is false.",
-               [](auto& o) { return &o.hosts.prefer_swarm_model; }));
+      [](auto& o) { return value_in(o.hosts.agree_on_model); }));
+  all.push_back(retired_optional_switch(
+      {"hosts.prefer_swarm_model", set_by::file, hold::free, scope::training}));
   all.push_back(
       make_key({"hosts.through_root", set_by::file, hold::free, scope::training}, flag(),
                "In a star, each host connects only to the root's host, and not to all others.",
-               [](auto& o) { return &o.hosts.through_root; }));
+               [](auto& o) { return value_in(o.hosts.through_root); }));
   all.push_back(make_key(
       {"hosts.continue_with", set_by::file, hold::free, scope::training},
       one_of<host_rule>({{"quorum", host_rule::quorum}, {"majority", host_rule::majority}}),
@@ -188,12 +185,12 @@ std::vector<key> host_keys() {
       "hosts, `minimum`, and what the aggregation rule needs; no round waits for a closed "
       "connection, and the list can change during a run. `quorum`: `rounds.quorum` of the nodes to "
       "start, and then most of those that have not left.",
-      [](auto& o) { return &o.hosts.continue_with; }));
+      [](auto& o) { return value_in(o.hosts.continue_with); }));
   all.push_back(make_key(
       {"hosts.sparse", set_by::file, hold::free, scope::training}, flag(),
       "Each host connects only to the hosts of its nodes' neighbours and to ten others at most. It "
       "needs `continue_with: majority`, and a fixed graph or `topology.neighbours`.",
-      [](auto& o) { return &o.hosts.sparse; }));
+      [](auto& o) { return value_in(o.hosts.sparse); }));
   add_host_timeouts(all);
   add_host_transport(all);
   all.push_back(

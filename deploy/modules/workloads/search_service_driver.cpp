@@ -46,7 +46,7 @@ std::size_t workers_of_search(const swarm_options& o, const run_wishes& wishes) 
   if (names_nodes || wishes.virtual_time) return o.nodes;
   if (wishes.threads > 0) return wishes.threads;
   const bool is_stated = o.nodes != swarm_options().nodes ||
-                         std::ranges::count(o.edition.stated_keys, "swarm.nodes") > 0;
+                         std::ranges::count(o.defaults.stated_keys, "swarm.nodes") > 0;
   return is_stated ? o.nodes : optimizers::usable_cores();
 }
 

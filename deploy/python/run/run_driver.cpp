@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "deploy/config/editions.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/guest_seat_driver.hpp"
 #include "deploy/library/process/event_writer_driver.hpp"

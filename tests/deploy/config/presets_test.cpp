@@ -29,17 +29,16 @@ TEST_CASE("every preset is a swarm file, alone and in the folder of examples") {
   }
 }
 
-TEST_CASE("presets have edition 2, and those of papers and benchmarks keep their values") {
-  const std::set<std::string_view> published{"fedavg", "federated"};
-  const std::set<std::string_view> measured{"mnist", "cnn",         "resnet",
-                                            "text",  "radio_fleet", "robots/fleet"};
+TEST_CASE("presets name no edition, and those of papers and benchmarks keep their values") {
+  const std::set<std::string_view> measured{"fedavg", "federated", "mnist",       "cnn",
+                                            "resnet", "text",      "radio_fleet", "robots/fleet"};
   for (const auto& preset : deploy::presets()) {
     CAPTURE(preset.name);
-    const auto edition = deploy::read_swarm_text(preset.text, "", "/x")->options.edition;
-    CHECK(edition.number == (published.contains(preset.name) ? 1U : 2U));
+    const auto defaults = deploy::read_swarm_text(preset.text, "", "/x")->options.defaults;
+    CHECK(defaults.named_edition == 0);
     if (!measured.contains(preset.name)) continue;
     // It restores what the deadline of these presets allowed for when they were measured.
-    for (const auto& entry : edition.applied) CHECK(entry.key == "rounds.wait_for_emulation");
+    for (const auto& entry : defaults.applied) CHECK(entry.key == "rounds.wait_for_emulation");
   }
 }
 

@@ -26,6 +26,6 @@ TEST_CASE("the reference names every section and every key with what it accepts"
     CAPTURE(key.path);
     const std::size_t part = text.find("\n## " + key.section + '\n');
     const std::size_t end = text.find("\n## ", part + 1);
-    CHECK(text.substr(part, end - part).find("\n| `" + key.name + "` |") != std::string::npos);
+    CHECK(text.substr(part, end - part).contains("\n| `" + key.name + "` |") == !key.is_retired);
   }
 }

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "deploy/config/editions.hpp"
 #include "deploy/config/key.hpp"
+#include "deploy/config/retired_keys.hpp"
 #include "deploy/server/federation/plan/table_settings.hpp"
 #include "messages/text/printable.hpp"
 #include "optimizers/datasets/columns/cohort.hpp"
@@ -115,7 +115,9 @@ void add_setting(run_plan& plan, const override_value& value) {
 }
 
 swarm_options options_in(const json& settings) {
-  auto file = read_swarm_text(actors::as_text(settings), "the plan", "/");
+  auto file =
+      read_swarm_text(actors::as_text(settings), "the plan", "/", {},
+                      settings.contains(edition_path) ? default_set::current : default_set::stored);
   if (file) return std::move(file->options);
   const auto& error = file.error();
   throw std::invalid_argument(
@@ -162,7 +164,7 @@ void resolve_edition(run_plan& plan) {
   settings.erase("swarm.name");  // a plan has no id until it is signed
   const auto options = options_in(settings);
   plan.settings.erase(edition_path);
-  for (const auto& one : options.edition.applied) {
+  for (const auto& one : options.defaults.applied) {
     if (find_key(one.key)->is_set_by(set_by::plan))
       add_setting(plan, {one.key, one.value, edition_path});
   }

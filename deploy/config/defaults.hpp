@@ -7,17 +7,10 @@
 #include "actors/core/plan/plug_ins.hpp"
 #include "deploy/config/key.hpp"
 
-// An edition is a table of defaults for ordinary keys. No other code reads its number.
+// The defaults that depend on the rest of the run, one row each. Where no row applies, a key has
+// its base value, which is that of its struct. Hashes omit base values, so those never change.
 
 namespace starling::deploy {
-
-inline constexpr const char* edition_path = "swarm.edition";
-
-key edition_key();
-
-/// Whether a file of this edition that names no `data.kind` has a table, if it has a path or a
-/// label.
-bool assumes_table(const edition_options& edition);
 
 /// What a program does with a swarm, where its options do not show that.
 struct swarm_use {
@@ -32,10 +25,15 @@ struct swarm_use {
   bool own_data = false;  ///< Examples in memory, or members that hold their own.
 };
 
-/// Gives the edition's values to the keys that the user has not set, and withdraws those of an
-/// earlier call that no longer suit the run. Returns "KEY: VALUE" for each entry that is left out
-/// only because a program's struct holds the default of edition 1.
-std::vector<std::string> apply_edition(swarm_options& options, swarm_use use = {});
+/// Gives their defaults to the keys that the user has not set, and withdraws those of an earlier
+/// call that no longer suit the run.
+void apply_defaults(swarm_options& options, swarm_use use = {});
+
+/// The same swarm with another set of defaults.
+swarm_options with_defaults(swarm_options options, default_set set, swarm_use use = {});
+
+/// What releases up to 0.5.0 may have made of the same file or program, the likelier first.
+std::vector<swarm_options> earlier_defaults(const swarm_options& options, swarm_use use = {});
 
 swarm_use use_of_swarm(const actors::plug_ins& own);
 
@@ -43,12 +41,17 @@ swarm_use use_of_swarm(const actors::plug_ins& own);
 /// particle swarm.
 void choose_default_optimizer(swarm_options& options, swarm_use use);
 
+/// Records that a file or a flag has set this key.
+void mark_key_stated(swarm_options& options, std::string_view path);
 /// Records that a program has replaced a section with a struct of its own.
 void mark_section_stated(swarm_options& options, std::string_view section);
-/// Records that a program may have assigned any member. The edition's values so far remain.
+/// Records that a program may have assigned any member. The defaults so far remain.
 void mark_all_stated(swarm_options& options);
 
-/// The section of the reference that lists the differences.
-std::string editions_markdown();
+bool has_conditional_default(const key& one);
+/// A line "VALUE: WHERE" for each row of this key.
+std::vector<std::string> conditional_defaults_of(const key& one);
+/// The section of the reference that lists the rows.
+std::string defaults_markdown();
 
 }  // namespace starling::deploy

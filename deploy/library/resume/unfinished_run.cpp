@@ -1,0 +1,104 @@
+#include "deploy/library/resume/unfinished_run.hpp"
+
+#include <algorithm>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include "actors/core/identity/run_identity.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/library/state/first_data.hpp"
+#include "deploy/report/run_directory.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+/// None where the key cannot be used, which the run reports.
+std::optional<checkpoint_store> reading_store(const swarm_options& options) {
+  auto store = checkpoint_store::of(options);
+  if (!store) return std::nullopt;
+  store->stream_states(options);
+  store->accept_other_sites();
+  return *std::move(store);
+}
+
+bool has_earlier_defaults(const swarm_options& options, const std::filesystem::path& file) {
+  auto store = reading_store(options);
+  if (!store) return false;
+  store->accept_any_swarm();
+  const auto saved = store->read(file);
+  return saved && !saved->notes.contains(current_defaults_note);
+}
+
+bool would_continue(const swarm_options& options, const run_wishes& wishes) {
+  const auto fits = [&](const swarm_options& one) {
+    const auto store = reading_store(one);
+    if (!store) return false;
+    return wishes.resume ? static_cast<bool>(store->read(*wishes.resume))
+                         : unfinished_checkpoint(one, *store, wishes).has_value();
+  };
+  return fits(options) || (wishes.resume && std::ranges::any_of(earlier_readings(options), fits,
+                                                                &earlier_reading::options));
+}
+
+}  // namespace
+
+std::filesystem::path finished_runs_file(const swarm_options& options) {
+  return options.checkpoint.path.string() + ".finished";
+}
+
+std::vector<finished_run> finished_runs(const swarm_options& options) {
+  std::vector<finished_run> all;
+  const auto text = read_whole(finished_runs_file(options));
+  std::istringstream lines(text ? *text : "");
+  for (finished_run one; lines >> one.nonce >> std::ws && std::getline(lines, one.label);)
+    all.push_back(one);
+  return all;
+}
+
+std::optional<actors::checkpoint> unfinished_checkpoint(const swarm_options& options,
+                                                        checkpoint_store store,
+                                                        const run_wishes& wishes) {
+  std::error_code missing;
+  if (!is_regular_file(options.checkpoint.path, missing)) return std::nullopt;
+  store.accept_other_sites();
+  auto found = store.read(options.checkpoint.path);
+  if (!found || (found->round.value >= options.rounds.max && !options.has_shared_search()) ||
+      found->host != (wishes.host ? wishes.host->name : ""))
+    return std::nullopt;
+  // A shared search goes on if its budget has been raised.
+  const auto label_end = actors::run_label("", options.last_round());
+  const auto has_finished = [&](const finished_run& one) {
+    return one.nonce == found->note("nonce") &&
+           (!options.has_shared_search() || one.label.ends_with(label_end));
+  };
+  if (std::ranges::any_of(finished_runs(options), has_finished)) return std::nullopt;
+  return *std::move(found);
+}
+
+swarm_options as_begun(swarm_options options, swarm_use use, const run_wishes& wishes) {
+  apply_defaults(options, use);
+  const bool is_automatic = options.checkpoint.automatic;
+  const auto file = wishes.resume.value_or(is_automatic ? options.checkpoint.path : "");
+  std::error_code missing;
+  if (options.defaults.set != default_set::current || !is_regular_file(file, missing))
+    return options;
+  auto candidates = earlier_defaults(options, use);
+  const auto is_current = [now = to_stable_yaml(options)](const swarm_options& one) {
+    return to_stable_yaml(one) == now;
+  };
+  if (std::ranges::all_of(candidates, is_current) || !has_earlier_defaults(options, file))
+    return options;
+  auto found = std::ranges::find_if(
+      candidates, [&](const swarm_options& one) { return would_continue(one, wishes); });
+  if (found == candidates.end()) {
+    if (!wishes.resume || wishes.restart_if_changed) return options;
+    found = candidates.begin();  // the error then names only what the user has changed
+  }
+  if (is_current(*found)) return options;
+  found->checkpoint.automatic.value() = is_automatic;  // saving changes no result
+  return *std::move(found);
+}
+
+}  // namespace starling::deploy
