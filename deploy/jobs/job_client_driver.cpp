@@ -115,8 +115,6 @@ std::vector<job_summary> job_client::list(const std::string& status, std::size_t
   const auto answer = parse_object(line_->ask({"GET", target}));
   std::vector<job_summary> rows;
   for (const auto& row : answer.at("jobs")) {
-    // Servers of release 0.1 ignore the query.
-    if (rows.size() == count || (!status.empty() && row.at("status") != status)) continue;
     rows.push_back({row.at("id"), row.at("status"), row.at("kind"), row.at("items"),
                     row.at("items_done"), row.at("seconds"), reason_in(row)});
   }

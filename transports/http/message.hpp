@@ -31,7 +31,6 @@ struct http_upgrade;
 /// The state of a server's connection. Its handlers and `on_close` never run concurrently.
 struct http_session {
   std::string address;
-  std::string verified{};            ///< What a handler need not check again.
   std::function<void()> on_close{};  ///< Is not called when the server shuts down.
   /// Resumes a deferred response. Any thread may call a copy, even after the server is destroyed.
   std::function<void()> wake{};

@@ -27,8 +27,6 @@ template <class Request>
 void dispatcher::route(Request request) {
   if constexpr (requires { clients_.handle(std::move(request)); }) {
     clients_.handle(std::move(request));
-  } else if constexpr (requires { pollers_.handle(std::move(request)); }) {
-    pollers_.handle(std::move(request));
   } else {
     serve(std::move(request));
   }
@@ -54,20 +52,6 @@ void dispatcher::handle(dispatcher_request request, messages::time_point now) {
     }
   };
   std::visit(route_and_report_errors, request);
-}
-
-void dispatcher::serve(job_request::answer request) {
-  const auto job = state_.open.find(request.result.id.job);
-  if (!pollers_.take(request) || !job) return request.reply(std::monostate{});
-  carry_out_effects();
-  // An empty write behind the job's changes is committed when they are.
-  const auto& reply = request.reply;
-  state_.commits.push({.kind = write_kind::deletion,
-                       .order_key = job->value,
-                       .apply = [] {},
-                       .committed = [reply] { reply(std::monostate{}); },
-                       .failed = [reply](const job_error& e) { reply(messages::failure{e}); }},
-                      state_.now);
 }
 
 void dispatcher::serve(const job_request::workers& request) {
@@ -180,7 +164,6 @@ std::vector<peer_command> dispatcher::flush(messages::time_point now) {
     commit_before_reading();
     clients_.answer_until(now);
   }
-  pollers_.end_polls_until(now);
   if (maintenance_due_ <= now) maintain();
   carry_out_effects();
   announce_problem();
@@ -211,7 +194,6 @@ void dispatcher::carry_out_effects() {
   changes_.append(std::move(effects.changes));
   if (is_awaited) state_.commits.hurry(state_.now);
   for (auto& orders : effects.orders) send(std::move(orders));
-  for (const auto& polled : effects.polled) pollers_.deliver(polled);
 }
 
 void dispatcher::send(worker_orders orders) {
@@ -241,7 +223,6 @@ void dispatcher::maintain() {
     reports->remove_created_by(now - state_.options.store.keep.count());
   const bool has_more = state_.store.maintain(now);
   maintenance_due_ = state_.now + (has_more ? pause_between_sweeps : maintenance_interval);
-  pollers_.forget_silent();
 }
 
 void dispatcher::announce_problem() {
@@ -256,8 +237,8 @@ void dispatcher::announce_problem() {
 
 messages::time_point dispatcher::next_deadline() const {
   auto earliest = maintenance_due_;
-  for (const auto deadline : {state_.scheduler.next_deadline(), state_.commits.next_deadline(),
-                              clients_.next_deadline(), pollers_.next_deadline()})
+  for (const auto deadline :
+       {state_.scheduler.next_deadline(), state_.commits.next_deadline(), clients_.next_deadline()})
     earliest = std::min(earliest, deadline.value_or(earliest));
   return earliest;
 }
@@ -269,7 +250,6 @@ void dispatcher::close(messages::time_point now) {
   after_commit();
   state_.commits.close(now);
   clients_.answer_until(messages::time_point::max());
-  pollers_.end_polls_until(messages::time_point::max());
 }
 
 }  // namespace starling::actors

@@ -7,7 +7,6 @@
 
 #include "actors/jobs/dispatcher/change_log.hpp"
 #include "actors/jobs/dispatcher/client_requests.hpp"
-#include "actors/jobs/dispatcher/polling_workers.hpp"
 #include "actors/jobs/dispatcher/result_intake.hpp"
 
 namespace starling::actors {
@@ -41,7 +40,6 @@ class dispatcher {
  private:
   template <class Request>
   void route(Request request);
-  void serve(job_request::answer request);
   void serve(const job_request::workers& request);
   void serve(const job_request::figures& request);
   void serve(job_request::set_bans request);
@@ -69,7 +67,6 @@ class dispatcher {
   dispatcher_state state_;
   change_log changes_{state_};
   client_requests clients_{state_};
-  polling_workers pollers_{state_};
   result_intake results_{state_};
   messages::time_point maintenance_due_;
   std::optional<job_fault> announced_fault_;

@@ -25,12 +25,6 @@ using job_result = messages::result<T, job_error>;
 template <class T = std::monostate>
 using job_reply = std::function<void(job_result<T>)>;
 
-/// A shard for a worker that polls.
-struct polled_shard {
-  json_value statement;  ///< All but its "input_hash".
-  std::string input;
-};
-
 /// Totals since the start.
 struct dispatcher_counters {
   std::uint64_t input_bytes_sent = 0;
@@ -99,41 +93,12 @@ struct set_bans {
   banned_peers bans;
 };
 
-// Workers that poll.
-
-struct report {
-  worker_session session;
-  messages::worker_telemetry telemetry;
-  job_reply<> reply;
-};
-struct claim {
-  worker_session session;
-  messages::duration wait{};
-  job_reply<std::optional<polled_shard>> reply;
-};
-struct is_wanted {
-  worker_session session;
-  std::string job;
-  job_reply<bool> reply;
-};
-/// `signer` need not be the worker of the session.
-struct answer {
-  worker_session session;
-  messages::peer_id signer;
-  shard_answer result;
-  job_reply<> reply;
-};
-struct disconnect {
-  worker_session session;
-};
-
 }  // namespace job_request
 
 using dispatcher_request =
     std::variant<job_request::submit, job_request::status, job_request::cancel, job_request::list,
                  job_request::put_content, job_request::read_content, job_request::put_pointer,
                  job_request::read_pointer, job_request::workers, job_request::figures,
-                 job_request::set_bans, job_request::report, job_request::claim,
-                 job_request::is_wanted, job_request::answer, job_request::disconnect>;
+                 job_request::set_bans>;
 
 }  // namespace starling::actors

@@ -7,22 +7,11 @@
 #include "actors/core/spawn/runtime_driver.hpp"
 #include "actors/jobs/dispatcher/dispatcher_actor.hpp"
 #include "actors/jobs/dispatcher/job_views.hpp"
-#include "actors/jobs/dispatcher/receipts.hpp"
 #include "actors/jobs/format/job_json.hpp"
 #include "actors/jobs/store/worker_rows.hpp"
 #include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 
 namespace starling::actors {
-
-namespace {
-
-worker_session session_of(polling_session worker) {
-  if (worker.session.size() > messages::job_telemetry_bytes_max)
-    throw job_error(job_fault::invalid, "the worker's session exceeds 4 KiB");
-  return {peer_id_from(worker.peer_id), std::move(worker.session)};
-}
-
-}  // namespace
 
 struct job_service::parts {
   explicit parts(const job_service_options& options);
@@ -237,44 +226,6 @@ json_value job_service::bans() const {
   for (const auto& [peer, reason] : parts_->bans)
     all.push_back({{"id", messages::to_hex(peer.bytes())}, {"reason", reason}});
   return all;
-}
-
-void job_service::report(polling_session worker, const json_value& telemetry, job_reply<> reply) {
-  parts_->post_checked(reply, [&] {
-    return job_request::report{session_of(std::move(worker)), telemetry_from(telemetry), reply};
-  });
-}
-
-void job_service::claim(polling_session worker, messages::duration wait,
-                        job_reply<std::optional<polled_shard>> reply) {
-  parts_->post_checked(reply, [&] {
-    return job_request::claim{session_of(std::move(worker)), wait, reply};
-  });
-}
-
-std::string job_service::shard_text(const polled_shard& shard) const {
-  return signed_shard_text(shard, *parts_->identity);
-}
-
-void job_service::is_wanted(polling_session worker, std::string job_id, job_reply<bool> reply) {
-  parts_->post_checked(reply, [&] {
-    return job_request::is_wanted{session_of(std::move(worker)), std::move(job_id), reply};
-  });
-}
-
-void job_service::answer(polling_session worker, const json_value& receipt, std::string output,
-                         job_reply<> reply) {
-  parts_->post_checked(reply, [&] {
-    auto verified = verified_result(receipt, std::move(output));
-    return job_request::answer{session_of(std::move(worker)), verified.signer,
-                               std::move(verified.answer), reply};
-  });
-}
-
-void job_service::disconnect(polling_session worker) {
-  const job_reply<> ignored = [](const job_result<>&) {};
-  parts_->post_checked(ignored,
-                       [&] { return job_request::disconnect{session_of(std::move(worker))}; });
 }
 
 }  // namespace starling::actors

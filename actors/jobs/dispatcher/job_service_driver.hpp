@@ -22,12 +22,6 @@ struct job_service_options {
   std::function<void(const std::string&)> log{};  ///< Takes lines for the operator, on any thread.
 };
 
-/// One process of a worker that polls.
-struct polling_session {
-  std::string peer_id;
-  std::string session;  ///< Chosen by the worker.
-};
-
 /// A job server without its HTTP routes: the store, the dispatcher and their actor system.
 ///
 /// Every member may be called from any thread. Those that take a `job_reply` never block. The
@@ -102,23 +96,6 @@ class job_service {
   bool lift_ban(const std::string& peer_id);
   /// An array of {"id", "reason"}.
   [[nodiscard]] json_value bans() const;
-
-  // Workers that poll. A banned worker's requests fail with `banned`.
-
-  /// Takes the statement of a telemetry document that the caller has verified.
-  void report(polling_session worker, const json_value& telemetry, job_reply<> reply);
-  /// Replies with the worker's next shard, or with nothing after `wait`.
-  void claim(polling_session worker, messages::duration wait,
-             job_reply<std::optional<polled_shard>> reply);
-  /// The JSON text {"shard": a signed document, "input_base64"}. Does not wait.
-  [[nodiscard]] std::string shard_text(const polled_shard& shard) const;
-  /// Replies whether the result of the worker's shard of this job is still of use.
-  void is_wanted(polling_session worker, std::string job_id, job_reply<bool> reply);
-  /// Verifies the signed receipt in the calling thread, and replies once the result is committed.
-  void answer(polling_session worker, const json_value& receipt, std::string output,
-              job_reply<> reply);
-  /// The worker's connection has closed. Does not wait.
-  void disconnect(polling_session worker);
 
  private:
   struct parts;

@@ -118,13 +118,6 @@ std::string sealed_status_text(const job_report& report, const messages::identit
   return text;
 }
 
-std::string signed_shard_text(const polled_shard& shard, const messages::identity& server) {
-  auto statement = shard.statement;
-  statement["input_hash"] = sha256(shard.input);
-  return "{\"input_base64\":\"" + to_base64(shard.input) +
-         "\",\"shard\":" + as_text(signed_json("shard", std::move(statement), server)) + "}\n";
-}
-
 json_value jobs_json(const std::vector<job_summary>& jobs) {
   auto all = json_value::array();
   for (const auto& one : jobs) {

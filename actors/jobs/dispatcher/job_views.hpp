@@ -15,8 +15,6 @@ namespace starling::actors {
 std::string job_status_text(const job_report& report);
 /// The same, with a seal if the job has finished.
 std::string sealed_status_text(const job_report& report, const messages::identity& server);
-/// {"shard": a signed document, "input_base64"}
-std::string signed_shard_text(const polled_shard& shard, const messages::identity& server);
 
 json_value jobs_json(const std::vector<job_summary>& jobs);
 json_value workers_json(const std::vector<worker_view>& workers);

@@ -14,14 +14,6 @@ job_output output_kind(const job& what) {
   return what.sums ? job_output::sum : job_output::bytes;
 }
 
-/// Size of the module, or of the largest file.
-std::uint64_t largest_content(const job& what, const content_table& content) {
-  std::uint64_t largest = what.wasm.size();
-  if (what.wasm.empty() && !what.wasm_hash.empty()) largest = content.size(what.wasm_hash);
-  for (const auto& file : what.files) largest = std::max(largest, content.size(file.second));
-  return largest;
-}
-
 }  // namespace
 
 job_record open_jobs::add(const job_row& row, const job& what) {
@@ -33,22 +25,15 @@ job_record open_jobs::add(const job_row& row, const job& what) {
     cached_bytes_ += bytes;
   }
   jobs_.emplace(row.id, std::move(added));
-  job_record record{.number = {row.number},
-                    .id = row.id,
-                    .task_hash = sha256(row.task),
-                    .items = row.items,
-                    .item_bytes = row.item_bytes,
-                    .output = output_kind(what),
-                    .redundancy = static_cast<std::uint32_t>(what.redundancy),
-                    .needs = what.needs,
-                    .waited = std::chrono::milliseconds(row.waited_ms)};
-  try {
-    record.content_bytes = largest_content(what, store_.content());
-  } catch (const job_error&) {
-    // The size only gives slow workers more time; the job is accepted and must run without it.
-    record.content_bytes = 0;
-  }
-  return record;
+  return {.number = {row.number},
+          .id = row.id,
+          .task_hash = sha256(row.task),
+          .items = row.items,
+          .item_bytes = row.item_bytes,
+          .output = output_kind(what),
+          .redundancy = static_cast<std::uint32_t>(what.redundancy),
+          .needs = what.needs,
+          .waited = std::chrono::milliseconds(row.waited_ms)};
 }
 
 scheduler_snapshot open_jobs::restore() {

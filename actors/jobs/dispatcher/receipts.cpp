@@ -5,7 +5,6 @@
 #include <span>
 
 #include "actors/jobs/format/signed_document.hpp"
-#include "actors/jobs/store/worker_rows.hpp"
 #include "messages/text/hexadecimal.hpp"
 
 namespace starling::actors {
@@ -87,15 +86,6 @@ signed_answer verified_result(const messages::job_shard_result& result) {
       answer.output_hash != hash)
     throw wrong_receipt();
   return {peer_id_of(result.key), std::move(answer)};
-}
-
-signed_answer verified_result(const json_value& receipt, std::string output) {
-  const auto statement = verified_json("receipt", receipt);
-  auto answer = answer_in(statement, as_text(receipt));
-  if (output.size() > messages::job_output_bytes_max || answer.output_hash != sha256(output))
-    throw wrong_receipt();
-  answer.output = std::move(output);
-  return {peer_id_from(receipt_text(statement, "signer")), std::move(answer)};
 }
 
 checked_message check_message(const message_received& message) {

@@ -22,8 +22,6 @@ struct signed_answer {
 ///
 /// Throws: job_error (bad_signature, wrong_receipt).
 signed_answer verified_result(const messages::job_shard_result& result);
-/// The same for the signed document that a polling worker sends.
-signed_answer verified_result(const json_value& receipt, std::string output);
 
 /// A result in a worker's message, and what `verified_result` says of it.
 struct checked_result {

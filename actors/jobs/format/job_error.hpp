@@ -14,12 +14,10 @@ enum class job_fault : std::uint8_t {
   too_large,      ///< It exceeds a size limit.
   bad_signature,  ///< A document is not signed by the key that it names.
   wrong_receipt,  ///< A receipt does not match its shard or its output.
-  banned,         ///< The worker's key is banned.
   not_found,      ///< There is no such job, content or pointer.
   ambiguous,      ///< Several job ids begin with the prefix.
   outdated,       ///< A pointer has that sequence number already, or a higher one.
   queue_full,     ///< The limit of unfinished jobs is reached.
-  too_many,       ///< The limit of workers is reached.
   store_full,     ///< The store's limit is reached, or its disk is full.
   busy,           ///< The store cannot be written at the moment; a later attempt may succeed.
   failed,         ///< The store has failed in another way.
@@ -38,8 +36,6 @@ constexpr std::string_view to_string(job_fault fault) {
       return "bad_signature";
     case job_fault::wrong_receipt:
       return "wrong_receipt";
-    case job_fault::banned:
-      return "banned";
     case job_fault::not_found:
       return "not_found";
     case job_fault::ambiguous:
@@ -48,8 +44,6 @@ constexpr std::string_view to_string(job_fault fault) {
       return "outdated";
     case job_fault::queue_full:
       return "queue_full";
-    case job_fault::too_many:
-      return "too_many";
     case job_fault::store_full:
       return "store_full";
     case job_fault::busy:

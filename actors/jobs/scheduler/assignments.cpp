@@ -29,17 +29,13 @@ void restart_steal_time(state& all, assignment_ref which) {
 }
 
 /// An order that has not left yet must not leave: its job may be gone when the effects are taken.
-void withdraw_order(state& all, session& holder, shard_key key) {
+void withdraw_order(state& all, const session& holder, shard_key key) {
   const auto is_it = [&](const shard_order& order) {
     return shard_key{order.job, order.id.shard} == key;
   };
   if (const auto message = all.orders.find(holder.link); message != all.orders.end()) {
     std::erase_if(message->second.assignments, is_it);
   }
-  const auto response = all.polled.find(holder.number);
-  if (response == all.polled.end() || !is_it(response->second.order)) return;
-  all.polled.erase(response);
-  holder.credit = 1;
 }
 
 void store_assignment(state& all, assignment_ref which) {
@@ -113,10 +109,6 @@ void send_assignment(state& all, assignment_ref which) {
   const auto item_bytes = which.job.record.item_bytes;
   shard_order order{which.job.record.number, which.id(), which.part.record.first * item_bytes,
                     which.part.record.items * item_bytes};
-  if (to.polls) {
-    all.polled.insert_or_assign(to.number, polled_order{to.name, std::move(order), {}});
-    return;
-  }
   auto& message = orders_for(all, to);
   if (which.copy.sequence == message.sequence) return;
   which.copy.sequence = message.sequence;

@@ -39,7 +39,7 @@ assignment_ref assign(state& all, open_job& job, shard& part, session& to);
 /// Records that the holder has it, whether it was just sent or the holder says so.
 void mark_sent(state& all, assignment_ref which);
 void mark_started(state& all, assignment_ref which);
-/// Adds it to the next message to its holder, or to the response to the holder's poll.
+/// Adds it to the next message to its holder.
 void send_assignment(state& all, assignment_ref which);
 /// Tells the holder, if it has been sent the shard, to forget it.
 void send_release(state& all, assignment_ref which);

@@ -13,13 +13,11 @@ using messages::shard_progress;
 
 /// Nothing that was sent on an earlier link is still on its way.
 void attach_link(state& all, session& to, worker_link link) {
-  if (to.polls) lose_session(all, to);
   all.sessions_by_link.erase(to.link);
   all.orders.erase(to.link);
   all.sessions_by_link.emplace(link, &to);
   all.loss_times.erase(to.number);
   to.link = link;
-  to.polls = false;
   for (const auto key : to.held) assignment_at(all, key, to.name.worker).copy.sequence = 0;
   orders_for(all, to);  // An empty message tells the worker that its status has arrived.
 }

@@ -4,7 +4,6 @@
 
 #include "actors/jobs/scheduler/interface/shares.hpp"
 #include "actors/jobs/scheduler/jobs.hpp"
-#include "actors/jobs/scheduler/polling.hpp"
 #include "actors/jobs/scheduler/pools.hpp"
 #include "actors/jobs/scheduler/results.hpp"
 #include "actors/jobs/scheduler/sessions.hpp"
@@ -189,11 +188,7 @@ void offer_assignment(state& all, const assignment_key& key) {
 void feed_session(state& all, session& hungry) {
   if (hungry.pools.empty() || hungry.stalled) return;
   if (hungry.idle) steal_oldest_offer(all, hungry);
-  if (hungry.polls) {
-    answer_poll(all, hungry);
-  } else {
-    push_waiting_shards(all, hungry);
-  }
+  push_waiting_shards(all, hungry);
 }
 
 }  // namespace starling::actors::scheduling

@@ -37,20 +37,7 @@ const assignment* majority_of(const answer_list& answers) {
   return nullptr;
 }
 
-/// Whether an honest worker can differ from the majority in this way. Machines differ in speed, and
-/// polling workers run an older sandbox that counts more instructions and lays out memory
-/// otherwise.
-bool is_excused(const assignment& dissenter, const answer_list& answers,
-                const std::string& agreed) {
-  const bool only_polling_agree = std::ranges::all_of(
-      answers, [&](const auto* one) { return one->polled || one->record.verdict != agreed; });
-  const auto failure = job_failure_named(dissenter.record.verdict);
-  if (failure == job_failure_kind::out_of_time) return true;
-  if (!dissenter.polled) return only_polling_agree;
-  return !only_polling_agree && (failure == job_failure_kind::out_of_instructions ||
-                                 failure == job_failure_kind::out_of_memory);
-}
-
+/// Machines differ in speed, so a difference about `out_of_time` costs nothing.
 std::map<peer_id, double> new_reputations(const state& all, const answer_list& answers,
                                           const std::string& agreed) {
   std::map<peer_id, double> changed;
@@ -60,7 +47,7 @@ std::map<peer_id, double> new_reputations(const state& all, const answer_list& a
     const double before = known == all.workers.end() ? 1 : known->second.record.reputation;
     if (one->record.verdict == agreed) {
       if (before < 1) changed[one->record.worker] = std::min(1.0, before + reputation_gain);
-    } else if (!is_excused(*one, answers, agreed)) {
+    } else if (job_failure_named(one->record.verdict) != job_failure_kind::out_of_time) {
       changed[one->record.worker] = before / 2;
     }
   }
@@ -137,7 +124,6 @@ event_outcome handle(state& all, job_event::result_received event) {
     return event_outcome::invalid_result;
   }
   auto& copy = found->copy;
-  copy.polled = event.link == worker_link{};
   if (copy.holder != sender) send_release(all, *found);
   close_assignment(all, *found, assignment_state::answered);
   copy.record.verdict = answer.status;

@@ -7,7 +7,6 @@
 #include "actors/jobs/scheduler/jobs.hpp"
 #include "actors/jobs/scheduler/links.hpp"
 #include "actors/jobs/scheduler/placement.hpp"
-#include "actors/jobs/scheduler/polling.hpp"
 #include "actors/jobs/scheduler/pools.hpp"
 #include "actors/jobs/scheduler/results.hpp"
 #include "actors/jobs/scheduler/sessions.hpp"
@@ -127,11 +126,9 @@ event_outcome job_scheduler::step(scheduler_event event, messages::time_point no
 }
 
 scheduler_effects job_scheduler::take_effects() {
-  scheduler_effects effects{std::exchange(state_->changes, {}), {}, {}};
+  scheduler_effects effects{std::exchange(state_->changes, {}), {}};
   for (auto& [link, orders] : state_->orders) effects.orders.push_back(std::move(orders));
-  for (auto& [number, order] : state_->polled) effects.polled.push_back(std::move(order));
   state_->orders.clear();
-  state_->polled.clear();
   return effects;
 }
 

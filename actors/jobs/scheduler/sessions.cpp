@@ -42,7 +42,7 @@ void withdraw_from_work(state& all, session& leaving) {
 
 void update_availability(state& all, session& changed) {
   const bool available =
-      changed.connected && (changed.polls || changed.credit > 0) &&
+      changed.connected && changed.credit > 0 &&
       all.workers.at(changed.name.worker).record.reputation >= worker_reputation_min;
   update_rank(all, changed);
   if (available && !changed.available) join_pools(all, changed);
@@ -111,7 +111,6 @@ void note_sign_of_life(state& all, session& from) {
 void disconnect(state& all, session& gone) {
   all.sessions_by_link.erase(gone.link);
   all.orders.erase(std::exchange(gone.link, {}));
-  all.polled.erase(gone.number);
   gone.connected = false;
   gone.credit = 0;
   update_availability(all, gone);

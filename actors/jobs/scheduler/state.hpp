@@ -45,7 +45,6 @@ struct assignment {
   session* holder = nullptr;   ///< Set while it is open: waiting, sent or started.
   std::uint64_t sequence = 0;  ///< Of the message that carried it.
   std::uint64_t offer = 0;     ///< Its key in `pool::offers`; 0: it cannot be stolen.
-  bool polled = false;         ///< It was answered by a polling worker.
 };
 
 struct shard {
@@ -109,15 +108,13 @@ struct pending_release {
 struct session {
   session_number number;
   worker_session name;
-  worker_link link{};  ///< 0 while it is disconnected, and for one that polls.
+  worker_link link{};  ///< 0 while it is disconnected.
   bool connected = false;
-  bool polls = false;
   bool stalled = false;    ///< A shard was stolen from it while it was silent.
-  std::size_t credit = 0;  ///< For one that polls: 1 while a request is open.
+  std::size_t credit = 0;
   double weight = 0;
   capability_list capabilities{};
   time_point heard{};
-  time_point downloading_until{};  ///< For one that polls.
   std::uint64_t sequence = 0;
 
   std::set<shard_key> waiting{};
@@ -170,7 +167,6 @@ struct state {
 
   std::vector<scheduler_change> changes{};
   std::map<worker_link, worker_orders> orders{};
-  std::map<session_number, polled_order> polled{};
 
   void emit(scheduler_change change) {
     changes.push_back(std::move(change));

@@ -14,7 +14,6 @@ int http_status_of(actors::job_fault fault) {
     case wrong_receipt:
       return 400;
     case bad_signature:
-    case banned:
       return 403;
     case not_found:
       return 404;
@@ -24,7 +23,6 @@ int http_status_of(actors::job_fault fault) {
     case too_large:
       return 413;
     case queue_full:
-    case too_many:
       return 429;
     case busy:
       return 503;

@@ -58,13 +58,21 @@ http_response delete_ban(const job_request& request) {
   });
 }
 
+/// Such a worker prints the message and exits.
+http_response reject_polling_worker(const job_request& /*request*/) {
+  throw http_error(410, "old_worker",
+                   "this worker is older than release 0.2.0, and the server no longer serves it\n"
+                   "hint: install the server's release here, and start the worker again");
+}
+
 }  // namespace
 
 std::vector<job_route> admission_routes() {
   return {{"POST", "/api/v1/tickets", post_ticket},
           {"GET", "/api/v1/bans", get_bans},
           {"PUT", "/api/v1/bans/*", put_ban},
-          {"DELETE", "/api/v1/bans/*", delete_ban}};
+          {"DELETE", "/api/v1/bans/*", delete_ban},
+          {"POST", "/api/v1/work", reject_polling_worker, http_guard::access::worker}};
 }
 
 }  // namespace starling::deploy

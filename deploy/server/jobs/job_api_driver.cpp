@@ -120,7 +120,6 @@ std::vector<http_route> job_api::routes() {
   auto all = transports::channel_routes(accept, {.access = http_guard::access::anybody});
   auto plain = client_routes();
   std::ranges::copy(admission_routes(), std::back_inserter(plain));
-  plain.push_back(polling_route());
   for (const auto& route : plain) {
     const auto local = [this, route](const http_request& request, const std::string& rest) {
       return route.handler({request, rest, *service(), background_});

@@ -23,14 +23,12 @@ struct job_route {
   std::size_t body_bytes_max = 1 << 20;
 };
 
-/// How long a request for a status or for work waits for news.
+/// How long a request for a status waits for news.
 inline constexpr auto long_poll_time = std::chrono::seconds(2);
 
 /// Jobs, content and pointers.
 std::vector<job_route> client_routes();
 /// Tickets and bans.
 std::vector<job_route> admission_routes();
-/// POST /api/v1/work, for workers that poll.
-job_route polling_route();
 
 }  // namespace starling::deploy

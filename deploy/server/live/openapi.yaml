@@ -470,27 +470,6 @@ paths:
         503: {$ref: "#/components/responses/Unavailable"}
         507: {$ref: "#/components/responses/StoreFull"}
         default: {$ref: "#/components/responses/Refusal"}
-  /api/v1/work:
-    post:
-      operationId: pollForWork
-      summary: Report, return a result and ask for work, as a worker that polls. The worker token suffices.
-      tags: [workers]
-      requestBody:
-        required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/WorkRequest"}}}
-      responses:
-        200:
-          description: The next shard, or an empty object after 2 s.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Work"}}}
-        400: {$ref: "#/components/responses/Invalid"}
-        401: {$ref: "#/components/responses/NoToken"}
-        403: {$ref: "#/components/responses/Forbidden"}
-        404: {$ref: "#/components/responses/NotFound"}
-        413: {$ref: "#/components/responses/TooLarge"}
-        429: {$ref: "#/components/responses/TooMany"}
-        500: {$ref: "#/components/responses/Failed"}
-        503: {$ref: "#/components/responses/Unavailable"}
-        default: {$ref: "#/components/responses/Refusal"}
   /api/v1/connect:
     get:
       operationId: connectWorker
@@ -1105,21 +1084,6 @@ components:
       type: object
       required: [bans]
       properties: {bans: {type: array, items: {$ref: "#/components/schemas/Ban"}}}
-    WorkRequest:
-      type: object
-      description: See docs/protocols/jobs.md.
-      required: [telemetry]
-      properties:
-        telemetry: {$ref: "#/components/schemas/Signed"}
-        busy: {type: string, description: The id of the job whose shard is in progress.}
-        receipt: {$ref: "#/components/schemas/Signed"}
-        output_base64: {type: string, format: byte}
-    Work:
-      type: object
-      properties:
-        shard: {$ref: "#/components/schemas/Signed"}
-        input_base64: {type: string, format: byte}
-        wanted: {type: boolean, description: The answer to busy.}
     PredictionRequest:
       type: object
       required: [inputs]

@@ -52,9 +52,11 @@ struct test_server {
   }
 };
 
-/// Counts the requests of a connection.
-http_response count_requests(const http_request& request, const std::string& /*rest*/) {
-  return {200, request.session->verified += 'x'};
+/// Tells the first request of a connection from later ones.
+http_response is_first(const http_request& request, const std::string& /*rest*/) {
+  if (request.session->on_close) return {200, "later"};
+  request.session->on_close = [] {};
+  return {200, "first"};
 }
 
 }  // namespace
@@ -72,12 +74,12 @@ TEST_CASE("a connection is kept after a handler has thrown, and its end is repor
     request.session->on_close = [&] { closed.set_value(); };
     throw std::runtime_error("broken");
   };
-  const test_server site({{"GET", "/count", count_requests}, {"GET", "/fail", fail}});
+  const test_server site({{"GET", "/first", is_first}, {"GET", "/fail", fail}});
   {
     http_client client(site.url);
-    CHECK(client.send({"GET", "/count"}).body == "x");
+    CHECK(client.send({"GET", "/first"}).body == "first");
     CHECK(client.send({"GET", "/fail"}).body == "broken");
-    CHECK(client.send({"GET", "/count"}).body == "xx");
+    CHECK(client.send({"GET", "/first"}).body == "later");
   }
   CHECK(closed.get_future().wait_for(60s) == std::future_status::ready);
 }
@@ -139,13 +141,13 @@ TEST_CASE("a deferred response resumes after its time, or at once if it was woke
 }
 
 TEST_CASE("a full server closes a connection without the token, or else the new one") {
-  test_server site({{"GET", "/count", count_requests}}, 2);
+  test_server site({{"GET", "/first", is_first}}, 2);
   http_client first(site.url), stranger(site.url), second(site.url), third(site.url);
-  first.send({"GET", "/count"});
+  first.send({"GET", "/first"});
   stranger.send({"POST", "/echo"});
-  CHECK(second.send({"GET", "/count"}).body == "x");
-  CHECK_THROWS_AS(third.send({"GET", "/count"}), connection_error);
-  CHECK(first.send({"GET", "/count"}).body == "xx");
+  CHECK(second.send({"GET", "/first"}).body == "first");
+  CHECK_THROWS_AS(third.send({"GET", "/first"}), connection_error);
+  CHECK(first.send({"GET", "/first"}).body == "later");
   for (int i = 0; i < 2; ++i) site.dropped.acquire();
   CHECK(site.drop_reason == "too_many");
 }

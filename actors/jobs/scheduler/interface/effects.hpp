@@ -84,17 +84,9 @@ struct worker_orders {
   bool status_wanted = false;
 };
 
-/// The answer to a polling worker's open request.
-struct polled_order {
-  worker_session session;
-  shard_order order;
-  messages::duration transfer_time;  ///< What a slow line needs for it; add it to `expires`.
-};
-
 struct scheduler_effects {
   std::vector<scheduler_change> changes;  ///< Store them in order, and all or none.
   std::vector<worker_orders> orders;      ///< At most one for each link.
-  std::vector<polled_order> polled;
 };
 
 }  // namespace starling::actors

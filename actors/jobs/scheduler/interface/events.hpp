@@ -55,7 +55,7 @@ struct status_received {
   messages::worker_status status;
 };
 struct result_received {
-  worker_link link;  ///< 0 for a polling worker.
+  worker_link link;
   messages::peer_id worker;
   shard_answer answer;
 };
@@ -69,35 +69,12 @@ struct link_closed {
   worker_link link;
 };
 
-/// A polling worker asks for a shard. It gets at most one, now or until `poll_ended`.
-struct poll_received {
-  worker_session session;
-  messages::worker_telemetry telemetry;
-};
-/// Its request is over without a shard.
-struct poll_ended {
-  worker_session session;
-};
-/// A polling worker is alive and computes a shard of `job`, which may be empty. The outcome is
-/// `accepted` if that shard is still wanted, else `unused`.
-struct busy_received {
-  worker_session session;
-  messages::worker_telemetry telemetry;
-  std::string job;
-};
-/// A connection that a polling worker has used has closed.
-struct poll_connection_closed {
-  worker_session session;
-};
-
 }  // namespace job_event
 
 using scheduler_event =
     std::variant<job_event::submitted, job_event::cancelled, job_event::changes_stored,
                  job_event::deadline_passed, job_event::ban_changed, job_event::status_received,
-                 job_event::result_received, job_event::result_rejected, job_event::link_closed,
-                 job_event::poll_received, job_event::poll_ended, job_event::busy_received,
-                 job_event::poll_connection_closed>;
+                 job_event::result_received, job_event::result_rejected, job_event::link_closed>;
 
 /// What became of an event.
 enum class event_outcome : std::uint8_t {

@@ -36,7 +36,6 @@ struct job_record {
   std::string task_hash{};  ///< SHA-256 of the task's text, in hexadecimal.
   std::uint64_t items = 0;
   std::uint64_t item_bytes = 0;
-  std::uint64_t content_bytes = 0;  ///< Size of its module, or of its largest file.
   job_output output = job_output::bytes;
   std::uint32_t redundancy = 1;
   std::vector<std::string> needs{};

@@ -28,12 +28,10 @@ struct scheduler_options {
   std::chrono::milliseconds steal_after = std::chrono::seconds(1);
   /// A worker whose connection has closed keeps its started shards for this long.
   std::chrono::milliseconds reconnect_grace = std::chrono::seconds(3);
-  /// For a polling worker, and for every worker after the server has started.
+  /// The same after the server has started.
   std::chrono::milliseconds silence_max = std::chrono::seconds(16);
   /// A worker that is gone and has full reputation is listed for this long.
   std::chrono::milliseconds forget_after = std::chrono::minutes(5);
-  /// The slowest line that a polling worker's transfers are given time for: 0.5 Mbit/s.
-  std::uint64_t polling_bytes_per_second_min = 62'500;
   std::size_t sessions_max = 10'000;  ///< Worker processes.
   /// Beyond this many open assignments with the same needs, jobs are split only for idle workers.
   std::size_t backlog_max = 65'536;

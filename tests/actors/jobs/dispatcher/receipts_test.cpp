@@ -16,16 +16,13 @@ messages::shard_assignment some_shard() {
 
 }  // namespace
 
-TEST_CASE("a receipt in a message is stored as the document that a polling worker would send") {
-  const auto pushed = verified_result(result_for(some_shard(), "output", 1));
-  const auto polled = verified_result(receipt_for(some_shard(), "output", 1), "output");
-  for (const auto& one : {pushed, polled}) {
-    CHECK(one.signer == key_of(1)->id());
-    CHECK(one.answer.id == some_shard().id);
-    CHECK(one.answer.output == "output");
-    CHECK(one.answer.task_hash == sha256("{}"));
-    CHECK(one.answer.receipt == as_text(receipt_for(some_shard(), "output", 1)));
-  }
+TEST_CASE("a receipt in a message is stored as a signed document") {
+  const auto one = verified_result(result_for(some_shard(), "output", 1));
+  CHECK(one.signer == key_of(1)->id());
+  CHECK(one.answer.id == some_shard().id);
+  CHECK(one.answer.output == "output");
+  CHECK(one.answer.task_hash == sha256("{}"));
+  CHECK(one.answer.receipt == as_text(receipt_for(some_shard(), "output", 1)));
 }
 
 TEST_CASE("a receipt of another shard or output, or with a field of the wrong type, is wrong") {
@@ -38,8 +35,6 @@ TEST_CASE("a receipt of another shard or output, or with a field of the wrong ty
     CHECK(fault_of([&] { verified_result(result_for(some_shard(), "output", 1, change)); }) ==
           "wrong_receipt");
   }
-  CHECK(fault_of([] { verified_result(receipt_for(some_shard(), "output", 1), "other"); }) ==
-        "wrong_receipt");
 }
 
 TEST_CASE("a signed text that is not a receipt is wrong, and an altered one has a bad signature") {

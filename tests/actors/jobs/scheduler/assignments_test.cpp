@@ -34,14 +34,12 @@ TEST_CASE_FIXTURE(scheduler_fixture,
 TEST_CASE_FIXTURE(scheduler_fixture,
                   "no order leaves for a job that has ended before the effects are taken") {
   join("a");
-  step(job_event::poll_received{session_of("old"), {}});
   scheduler.step(job_event::submitted{{{9}, "gone", "task", 2}}, now);
   scheduler.step(job_event::cancelled{"gone"}, now);
   const auto effects = scheduler.take_effects();
   CHECK(effects.orders.at(0).assignments.empty());
-  CHECK(effects.polled.empty());
   submit("next", {.items = 2});
-  CHECK(take_polled("old"));
+  CHECK(holds("a") == 1);
 }
 
 TEST_CASE_FIXTURE(scheduler_fixture, "a worker whose shard was stolen may still answer first") {

@@ -73,7 +73,7 @@ TEST_CASE_FIXTURE(scheduler_fixture,
 }
 
 TEST_CASE_FIXTURE(scheduler_fixture, "of five idle workers one takes an overdue shard") {
-  busy("slow");
+  join("slow");
   submit("job");
   pass(2s);
   std::size_t taken = 0;

@@ -128,26 +128,6 @@ TEST_CASE_FIXTURE(scheduler_fixture,
 }
 
 TEST_CASE_FIXTURE(scheduler_fixture,
-                  "the older sandbox of polling workers costs neither side its reputation") {
-  join("a");
-  busy("old");
-  SUBCASE("the polling worker is outvoted") {
-    join("b");
-    submit_redundant("job", 3);
-    finish("b");
-  }
-  SUBCASE("polling workers are the majority") {
-    busy("older");
-    submit_redundant("job", 3);
-    send_result("older", answer_for(poll("older")->order.id, "", "out_of_instructions"));
-  }
-  finish("a");
-  send_result("old", answer_for(poll("old")->order.id, "", "out_of_instructions"));
-  CHECK(outcome("job") != "open");
-  CHECK(reputation("a") + reputation("old") == 2);
-}
-
-TEST_CASE_FIXTURE(scheduler_fixture,
                   "outputs of 32 MiB complete a job and one byte more fails it, across a restart") {
   for (int i = 0; i < 9; ++i) join(std::to_string(i));
   for (const std::string last : {"", "x"}) {

@@ -128,7 +128,6 @@ struct scheduler_fixture {
   job_scheduler scheduler{options, {}, now};
   std::map<std::string, model_worker> workers{};
   std::map<worker_link, std::string> names{};
-  std::map<std::string, polled_order> polled{};
   std::uint64_t changes = 0;
   bool commits = true;
   job_number last_job{};
@@ -144,7 +143,6 @@ struct scheduler_fixture {
       REQUIRE(worker.link == orders.link);
       if (!worker.deaf) worker.receive(orders);
     }
-    for (const auto& order : effects.polled) polled[order.session.instance] = order;
     changes += effects.changes.size();
     if (commits && !effects.changes.empty()) step(job_event::changes_stored{changes});
   }
@@ -210,7 +208,7 @@ struct scheduler_fixture {
     return id;
   }
   event_outcome send_result(const std::string& name, shard_answer answer) {
-    const auto link = workers.contains(name) ? workers.at(name).link : worker_link{};
+    const auto link = workers.at(name).link;
     return step(job_event::result_received{link, session_of(name).worker, std::move(answer)});
   }
   event_outcome finish(const std::string& name, const std::string& output = "good",
@@ -218,21 +216,6 @@ struct scheduler_fixture {
     const auto id = head(name);
     workers.at(name).find(id)->progress = shard_progress::finished;
     return send_result(name, answer_for(id, output, status));
-  }
-
-  std::optional<polled_order> take_polled(const std::string& name) {
-    auto order = polled.extract(name);
-    return order ? std::optional(order.mapped()) : std::nullopt;
-  }
-  /// A request that is answered at once.
-  std::optional<polled_order> poll(const std::string& name, double free_mb = 10) {
-    step(job_event::poll_received{session_of(name), {name, 0, free_mb}});
-    step(job_event::poll_ended{session_of(name)});
-    return take_polled(name);
-  }
-  bool busy(const std::string& name, const std::string& job = "", double free_mb = 10) {
-    return step(job_event::busy_received{session_of(name), {name, 0, free_mb}, job}) ==
-           event_outcome::accepted;
   }
 
   /// The name of its phase if it has completed or is cancelled, of its failure, or "open".

@@ -56,10 +56,6 @@ struct random_history : scheduler_fixture {
       for (const auto& one : running) reconnect(one);
     }
   }
-  void act_as_polling_worker() {
-    const auto claimed = poll("old");
-    if (claimed && random.below(4) > 0) send_result("old", answer_for(claimed->order.id));
-  }
   void run(int jobs) {
     for (int job = 0; job < jobs; ++job) {
       submit(std::to_string(job), {.items = 1 + random.below(5),
@@ -68,7 +64,6 @@ struct random_history : scheduler_fixture {
       if (job % 10 == 9) step(job_event::cancelled{std::to_string(job - 1)});
       for (int turn = 0; turn < 12; ++turn) {
         act(running[random.below(running.size())]);
-        if (random.below(8) == 0) act_as_polling_worker();
         pass(random.below(300) * 1ms);
         trace += std::to_string(changes) + ' ';
       }
@@ -83,7 +78,7 @@ struct random_history : scheduler_fixture {
         repair(name);
         while (holds(name) > 0) finish(name, output_of(name));
       }
-      pass(2s);  // In all, longer than a polling worker may be silent.
+      pass(2s);  // In all, longer than a lost worker keeps its shards.
     }
   }
 };

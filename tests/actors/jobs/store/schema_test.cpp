@@ -65,7 +65,6 @@ TEST_CASE("a waiting job of format version 1 has not waited yet, and keeps its i
   const auto& waiting = snapshot.jobs[0].job;
   CHECK(waiting.id == "f75fa895a1e8a9cd3c308c19");
   CHECK(waiting.waited.count() == 0);
-  CHECK(waiting.content_bytes == 862);
   CHECK(open.input({waiting.number, {waiting.id}, 0, 400}).size() == 400);
   CHECK(checked_status(store, "695eb2")["total_sum"] == 25);
   const auto pointer = database(sample.file).row<std::string>("SELECT name FROM pointers");
