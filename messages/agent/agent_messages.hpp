@@ -77,7 +77,7 @@ struct agent_status {
   static constexpr auto fields(auto& self) { return std::tie(self.problem, self.checksum); }
 };
 
-/// Agents before release 0.5 send it without `features`.
+/// An image before release 0.5 sends it without `features`, and is rejected for that.
 struct set_up_status {
   enum : std::uint32_t { takes_addresses = 1, takes_broadcasts = 2, has_model = 4 };
   agent_status status;

@@ -16,7 +16,7 @@ enum class line_port : unsigned char {
   sensor,     ///< A sample for the agent.
   log,        ///< A line of text from it.
   echo,       ///< Comes back when all before it is worked off.
-  addressed,  ///< A packet that begins with an address. Images before release 0.5 ignore it.
+  addressed,  ///< A packet that begins with an address.
 };
 
 /// One more byte of the CRC-32 of IEEE 802.3, which begins with all bits set and ends inverted.

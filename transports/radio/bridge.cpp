@@ -30,16 +30,6 @@ void bridge::poll_now(radio_time now) {
   if (due_ && phase_ == phase::reserves) due_ = std::min(*due_, now);
 }
 
-void bridge::settle_addressing(bool takes_addresses) {
-  if (parts_.addressing == addressing::negotiated)
-    parts_.addressing = takes_addresses ? addressing::on : addressing::off;
-}
-
-bool bridge::has_address() const {
-  if (parts_.addressing == addressing::negotiated) return polls_without_answer_ / 2 % 2 == 0;
-  return parts_.addressing == addressing::on;
-}
-
 std::size_t bridge::downlink_bytes_max() const {
   return std::min(parts_.link->payload_max(direction::downlink), parts_.packet_bytes_max);
 }
@@ -114,7 +104,7 @@ void bridge::transmit(radio_time now) {
     packet.address = broadcast_.front().address;
     broadcast_.pop_front();
     ++counts_.packets_broadcast;
-  } else if (has_address()) {
+  } else if (parts_.addressing == addressing::on) {
     packet.address = parts_.modem->address(parts_.station);
   }
   if (!parts_.modem->send(parts_.station, packet, now)) ++counts_.packets_lost;
@@ -171,7 +161,6 @@ bool bridge::read_packets(radio_time now) {
       ++counts_.packets_malformed;
       continue;
     }
-    if (packet.address) settle_addressing(true);
     ++heard;
     match_answer(fragment_head::of(packet.bytes), now);
     whole = outcome == reassembler::outcome::whole;
@@ -202,7 +191,6 @@ void bridge::match_answer(const fragment_head& head, radio_time now) {
 void bridge::back_off(radio_time now) {
   constexpr unsigned doublings_max = 8;
   ++counts_.polls_unanswered;
-  ++polls_without_answer_;
   parts_.link->unanswered();
   pending_.backing_off = true;
   const auto windows = (1 << std::min(back_offs(), doublings_max)) - 1;

@@ -25,12 +25,7 @@ struct bridge_counts {
 };
 
 /// Whether an agent's packets carry its address.
-enum class addressing : unsigned char {
-  off,
-  on,
-  /// On, and off after two unanswered polls, in turn: an image before release 0.5 needs it off.
-  negotiated,
-};
+enum class addressing : unsigned char { off, on };
 
 /// Carries blocks to one agent and its answers back, as the radio and the law allow.
 class bridge {
@@ -66,8 +61,6 @@ class bridge {
   void poll_now(radio_time now);
   /// The same, and it no longer counts as `silent`.
   void end_back_off(radio_time now);
-  /// Ends a negotiation, once the agent has said what it can do.
-  void settle_addressing(bool takes_addresses);
 
   /// Polls have long had no answer; they go on, ever more rarely.
   [[nodiscard]] bool silent() const { return back_offs() >= 8; }
@@ -101,13 +94,11 @@ class bridge {
   bool read_packets(radio_time now);
   void match_answer(const fragment_head& head, radio_time now);
   void back_off(radio_time now);
-  [[nodiscard]] bool has_address() const;
 
   parts parts_;
   poller poller_;
   airtime_ledger agent_ledger_;
   std::deque<radio_packet> broadcast_;
-  unsigned polls_without_answer_ = 0;  ///< Of the whole negotiation.
   bool awaits_budget_ = false;
   enum class phase : unsigned char { reserves, transmits, collects } phase_ = phase::reserves;
   std::optional<poller::turn> turn_;

@@ -59,7 +59,7 @@ class agent_device {
   }
 
   /// Calls `send` with each packet of the answer. Once its gateway has used its address, packets
-  /// without one are for an older agent on the same channel.
+  /// without one are for another agent on the same channel.
   void hear_packet(std::span<const std::byte> packet, bool has_address, auto&& send) {
     if (has_address) {
       if (packet.size() < address_bytes) return;

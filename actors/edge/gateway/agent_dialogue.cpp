@@ -33,11 +33,6 @@ bool agent_dialogue::has_feature(std::uint32_t which) const {
   return (features_.value_or(0) & which) != 0;
 }
 
-std::optional<bool> agent_dialogue::takes_addresses() const {
-  if (!features_) return std::nullopt;
-  return has_feature(set_up_status::takes_addresses);
-}
-
 bool agent_dialogue::may_take_broadcasts() const {
   return group_ && (!features_ || has_feature(set_up_status::takes_broadcasts));
 }
@@ -229,8 +224,12 @@ void agent_dialogue::hear_status(std::span<const std::byte> message) {
   }
   if (state_ == state::sets_up) {
     set_up_status longer;
+    if (!decode_for_agent(message, longer)) {
+      refuse(agent_rejection::old_image);
+      return;
+    }
     const bool is_first = !features_;
-    features_ = decode_for_agent(message, longer) ? longer.features : 0;
+    features_ = longer.features;
     if (is_first) had_model_ = has_feature(set_up_status::has_model);
     if (status.checksum == 0) std::ranges::fill(mirror_, 0);
     ++counts_["sessions"];

@@ -59,8 +59,6 @@ class agent_dialogue {
   [[nodiscard]] bool holds_zeros() const;
   /// Whether the agent had a model of its own when it was first set up.
   [[nodiscard]] bool had_model() const { return had_model_; }
-  /// None until the agent has said so.
-  [[nodiscard]] std::optional<bool> takes_addresses() const;
 
   /// The block to send, whose answer `hear` takes; none while there is nothing to do.
   std::optional<std::vector<std::byte>> next();
@@ -121,7 +119,7 @@ class agent_dialogue {
   unsigned refusals_ = 0;
   agent_rejection refusal_{};
   std::optional<messages::agent_group> group_;
-  std::optional<std::uint32_t> features_;  ///< Of its latest `set_up_status`.
+  std::optional<std::uint32_t> features_;  ///< None before its first `set_up_status`.
   std::shared_ptr<const model_broadcast> broadcast_;
   std::vector<std::size_t> gaps_;
   std::size_t gaps_least_ = 0;

@@ -16,12 +16,13 @@ enum class agent_rejection : unsigned char {
   other_key,
   bad_signature,
   model_too_large,
+  old_image,
 };
 
 constexpr std::string_view to_string(agent_rejection why) {
-  constexpr std::array<std::string_view, 9> names{
-      "malformed",          "forged",    "session_lost",  "other_model",    "too_many_samples",
-      "too_many_gradients", "other_key", "bad_signature", "model_too_large"};
+  constexpr std::array<std::string_view, 10> names{
+      "malformed",          "forged",    "session_lost",  "other_model",     "too_many_samples",
+      "too_many_gradients", "other_key", "bad_signature", "model_too_large", "old_image"};
   return names[static_cast<std::size_t>(why)];
 }
 

@@ -45,7 +45,7 @@ addressing addressing_of(const agent_options& one, std::size_t stations) {
   if (stations > 1 || one.modem == link::modem_kind::kiss) return addressing::on;
   const bool may_be_overheard =
       is_lora(one) && !one.emulated() && one.network_server == link::network_server::none;
-  return may_be_overheard ? addressing::negotiated : addressing::off;
+  return may_be_overheard ? addressing::on : addressing::off;
 }
 
 /// Divides lines into the classes of an equivalence, in their order.

@@ -16,8 +16,7 @@ gateway::gateway(std::shared_ptr<const swarm_options> swarm, const optimizers::s
 
 training_watch::options gateway::watch_options() const {
   const auto deadline = swarm_->rounds.deadline;
-  return {.patience = deadline / 2,
-          .wait_max = deadline * static_cast<std::int64_t>(swarm_->rounds.deadlines_missed_max),
+  return {.wait_max = deadline * static_cast<std::int64_t>(swarm_->rounds.deadlines_missed_max),
           .news_lifetime = deadline + swarm_->hosts.silence_max};
 }
 

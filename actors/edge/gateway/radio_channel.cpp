@@ -65,7 +65,6 @@ void radio_channel::step_board(board& one, radio_time now, std::vector<board_rep
   std::optional<agent_update> update;
   if (const auto answer = one.link.step(now)) {
     update = one.dialogue.hear(*answer);
-    if (const auto can = one.dialogue.takes_addresses()) one.link.settle_addressing(*can);
     go_on(one, now);
   }
   if ((was_silent || seemed_down) && one.link.back_offs() == 0) {

@@ -75,6 +75,8 @@ void stand_in::take_report() {
   std::string problem;
   if (link_.rejection) {
     problem = "is rejected: " + std::string(to_string(*link_.rejection));
+    if (link_.rejection == agent_rejection::old_image)
+      problem += " (its firmware is older than release 0.5.0; flash it again)";
   } else if (link_.is_silent) {
     problem = "does not answer";
   } else if (update_ && update_->samples == 0) {

@@ -26,9 +26,8 @@ auto training_watch::judge(messages::duration waited, messages::duration now) co
     const bool is_current = now - news.at <= options_.news_lifetime;
     highest = std::max(highest, is_current ? news.activity : board_activity::unusable);
   }
-  // A gateway of release 0.4 or earlier says nothing, and does not wait for this one either.
-  if (gateways_.size() < options_.other_gateways.size())
-    return waited >= options_.patience ? verdict::pass : verdict::wait;
+  if (gateways_.size() < options_.other_gateways.size())  // one has not reported yet
+    highest = std::max(highest, board_activity::unusable);
   if (highest == board_activity::rejected) return verdict::stop;
   if (highest == board_activity::working) return verdict::wait;
   if (waited < options_.wait_max) return verdict::retry;

@@ -33,7 +33,6 @@ inline constexpr const char* gateway_progress_topic = "starling/boards/1";
 class training_watch {
  public:
   struct options {
-    messages::duration patience{};       ///< With a gateway that has said nothing yet.
     messages::duration wait_max{};       ///< While no board is usable.
     messages::duration news_lifetime{};  ///< Then a gateway that says nothing counts as unusable.
     std::vector<std::string> other_gateways{};

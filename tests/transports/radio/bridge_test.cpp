@@ -15,12 +15,11 @@ using starling::link::lora_region;
 namespace {
 
 /// Over a real line.
-bridge bridge_over(std::unique_ptr<byte_pipe> line, const starling::link::radio& options,
-                   addressing addresses = addressing::off) {
+bridge bridge_over(std::unique_ptr<byte_pipe> line, const starling::link::radio& options) {
   const auto modem = std::make_shared<line_modem>(packet_line(std::move(line)));
   modem->add_station({2});
   return bridge({std::make_shared<radio>(options, lora_region::us915), 256,
-                 std::make_shared<airtime_scheduler>(1), modem, 0, addresses});
+                 std::make_shared<airtime_scheduler>(1), modem});
 }
 
 /// Returns how many blocks came back.
@@ -171,22 +170,6 @@ TEST_CASE("half an answer outlasts a short silence, and is fetched anew after a 
   CHECK(resumed.answers_timed_out == 0);
   CHECK(anew.answers_timed_out == 1);
   CHECK(anew.packets_up == resumed.packets_up + 1);
-}
-
-TEST_CASE(
-    "a negotiation reaches an agent with an address at once, and an older one after two polls") {
-  for (const bool is_older : {false, true}) {
-    const starling::messages::agent_address address{2};
-    auto gateway = bridge_over(
-        std::make_unique<echoing_agent>(is_older ? std::nullopt : std::optional(address)),
-        {.kind = starling::link::radio_class::lora, .data_rate = 3}, addressing::negotiated);
-    const std::vector block(17, std::byte{1});
-    gateway.ask(block, {});
-    std::optional<std::span<std::byte>> answer;
-    while (!answer && gateway.next_deadline() < 1h) answer = gateway.step(*gateway.next_deadline());
-    CHECK(std::ranges::equal(answer.value(), block));
-    CHECK(gateway.counts().polls_unanswered == (is_older ? 2 : 0));
-  }
 }
 
 TEST_CASE("an agent behind a slow line sends each packet once") {

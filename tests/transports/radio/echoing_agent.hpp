@@ -9,7 +9,7 @@
 
 namespace starling::transports {
 
-/// Answers each block with itself. Without an address, it is as an image of release 0.4.
+/// Answers each block with itself.
 struct echoing_agent : byte_pipe {
   std::optional<messages::agent_address> address;
   cobs_reader<260> frames;
