@@ -121,8 +121,7 @@ status replica_state::accept_batch(const shared_batch& arrived, std::uint64_t so
   if (source != 0 && author != own.first) {
     lag_seconds = std::max(0.0, (now - static_cast<double>(arrived->time_ms)) / 1000);
   }
-  if (auto wrong = insert(arrived, source, counts)) return wrong;
-  return author == own.first && !loading ? continue_patterns(*arrived) : status();
+  return insert(arrived, source, counts);
 }
 
 status replica_state::insert(shared_batch arrived, std::uint64_t source, merge_counts& counts) {

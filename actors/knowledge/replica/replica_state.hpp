@@ -165,9 +165,6 @@ struct replica_state {
   status write_all(const entry_lists& entries, bool again = false);
   [[nodiscard]] bool has_expired() const;
   [[nodiscard]] bool is_coordinator() const { return options.coordinators.contains(own.first); }
-  /// Signs the sum of this process's patterns and another's, since earlier releases do not add
-  /// them.
-  status continue_patterns(const batch& earlier);
   void hold_unsigned(const entry_lists& entries);
   template <class Entry>
   void hold_unsigned(Entry entry);

@@ -187,19 +187,6 @@ status replica_state::write_all(const entry_lists& entries, bool again) {
   return wrong;
 }
 
-status replica_state::continue_patterns(const batch& earlier) {
-  entry_lists sums;
-  for (const pattern_entry& old : earlier.entries.patterns) {
-    const pattern_entry* live = patterns.find(key_of(old), own.first);
-    if (live != nullptr && patterns.merged(own.first, *live).visits > live->visits)
-      sums.patterns.push_back(old);
-  }
-  if (sums.size() == 0) return {};
-  if (auto wrong = write_all(sums)) return wrong;
-  // At once, so that the logs do not look complete to `sync` before they are.
-  return seal();
-}
-
 status replica_state::sign(entry_lists entries, std::vector<log_position> replaces) {
   // Entries that were written before the ticket expired are still signed after it.
   const double expiry =

@@ -33,8 +33,6 @@ export class Replica {
   rejectedRecords = 0;
   /** The ids that this agent has had before. Their experience counts as its own. */
   formerIds = [];
-  /** Patterns that another process has signed with this agent's key, for the writer. */
-  arrivedOwnPatterns = [];
   redactedOwnMemories = [];
   /** The coordinator's id, if there is one. */
   coordinator;
@@ -231,8 +229,6 @@ export class Replica {
     }
     this.#unsaved.set(batchKey(batch), bytes);
     this.addBatch(batch, counts);
-    if (batch.author !== this.identity.name) return;
-    for (const entry of entries) if (entry.kind === 'patterns') this.arrivedOwnPatterns.push(entry);
   }
 
   /** Applies a batch that has passed all checks. */

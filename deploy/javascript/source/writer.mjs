@@ -111,16 +111,10 @@ export class Writer {
       addObservation(this.#pattern(keyOf(state, action)), observed, this.#replica.settings.step));
   }
 
-  /**
-   * Call after records have arrived. Writes the sum of this process's patterns and another's, since
-   * earlier releases do not add them, and removes forgotten memories. Returns whether it did either.
-   */
+  /** Call after records have arrived. Removes forgotten memories, and returns whether it did. */
   async settle() {
     const replica = this.#replica;
-    const sums = replica.arrivedOwnPatterns.splice(0)
-      .filter(({key}) => this.#pattern(key)?.visits > this.#own.entry('patterns', key)?.visits);
-    if (sums.length > 0) await this.adopt(sums);
-    if (!replica.isPurgeDue) return sums.length > 0;
+    if (!replica.isPurgeDue) return false;
     const {name} = replica.identity;
     const affected = () => this.#own.batches().filter((batch) => replica.holdsForgotten(batch))
       .flatMap((batch) => batch.entries);
