@@ -6,7 +6,6 @@
 #include <cstring>
 
 #include "actors/network/host/bans/rejection.hpp"
-#include "actors/network/host/bulk/protocol_version.hpp"
 #include "actors/network/host/wire/file_marks.hpp"
 #include "messages/codec/decode.hpp"
 #include "messages/codec/encode.hpp"
@@ -35,8 +34,10 @@ constexpr std::uint16_t announcement_kind = 9;
 constexpr std::uint16_t forwarded_kind = 10;
 constexpr std::uint16_t letter_kinds = 16;   // plus the index of the content
 constexpr std::uint16_t outline_kinds = 64;  // the same, of a letter whose tensor goes beside it
+/// The alternatives of `messages::content` from this index on are all signed.
+constexpr std::size_t all_signed_from = 11;
 
-/// Proposals, what is made of them, votes, and all messages between nodes of version 2.
+/// Proposals, what is made of them, votes, and all kinds from `all_signed_from` on.
 std::vector<message_kind> signed_kinds() {
   using namespace messages;
   static_assert(letter_kinds + std::variant_size_v<content> <= outline_kinds);
@@ -46,7 +47,7 @@ std::vector<message_kind> signed_kinds() {
                               content(messages::vote{}), content(commit{}), content(pledge{})}) {
     indices.push_back(what.index());
   }
-  for (auto i = v1_content_kinds; i < std::variant_size_v<content>; ++i) indices.push_back(i);
+  for (auto i = all_signed_from; i < std::variant_size_v<content>; ++i) indices.push_back(i);
   std::vector<message_kind> kinds;
   for (const auto index : indices) {
     for (const auto first : {letter_kinds, outline_kinds}) {
