@@ -62,11 +62,8 @@ class ModuleHooks(abc.ABC):
     def frozen_hashes(self) -> dict[str, str]:
         """Of the frozen entries that are not in `small_frozen`, by name."""
 
-    def other_frozen(self, hashes: Mapping[str, str] | None, whole_hash: str) -> str:
-        """Names those that differ. Earlier releases have only `whole_hash`."""
-        if hashes is None:
-            own_hash = "" if self.frozen_are_small() else self.frozen_hash()
-            return "" if whole_hash == own_hash else "other frozen parameters"
+    def other_frozen(self, hashes: Mapping[str, str]) -> str:
+        """Names those that differ."""
         own = self.frozen_hashes()
         names = [name for name in {**own, **hashes} if own.get(name) != hashes.get(name)]
         return f"other frozen parameters, {shortened(names, 3)}" if names else ""

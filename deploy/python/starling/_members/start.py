@@ -28,9 +28,9 @@ class Start:
     names: list[str] = dataclasses.field(default_factory=list)
     aliases: dict[str, str] = dataclasses.field(default_factory=dict)
     unshared: dict[str, Tensor] = dataclasses.field(default_factory=dict)  # as a host sent them
-    frozen_hash: str = ""  # of frozen parameters that are too large to send
     buffers: list[str] = dataclasses.field(default_factory=list)  # shared, but not trained
-    frozen_hashes: dict[str, str] | None = None  # by name; earlier releases send none
+    # By name, of frozen parameters that are too large to send.
+    frozen_hashes: dict[str, str] = dataclasses.field(default_factory=dict)
     labels: dict[str, str] = dataclasses.field(default_factory=dict)  # see `label_personal`
     configuration: dict[str, str] = dataclasses.field(default_factory=dict)  # as a host sent it
 
@@ -85,13 +85,12 @@ def start_of(source: Source) -> Start:
 def to_payload(start: Start, hooks: ModuleHooks | None) -> bytes:
     """Returns what other hosts need to begin with the same model."""
     unshared: dict[str, Tensor] = {}
-    frozen_hash = ""
     if hooks is not None:
         unshared = hooks.read(hooks.local + hooks.small_frozen)
-        frozen_hash = "" if hooks.frozen_are_small() else hooks.frozen_hash()
     unshared = {name: one for name, one in unshared.items() if one.dtype in tensor_format.CODES}
     notes = {"shared": list(start.shared), "by_name": start.by_name, "supports": start.supports,
-             "names": start.names, "aliases": start.aliases, "frozen_hash": frozen_hash,
+             "names": start.names, "aliases": start.aliases,
+             "frozen_hash": "",  # release 0.5.0 requires the key, and compares the hashes below
              "buffers": start.buffers, "labels": start.labels,
              "frozen_hashes": hooks.frozen_hashes() if hooks else None,
              "configuration": hooks.configuration if hooks else {}}
@@ -104,12 +103,12 @@ def from_payload(payload: bytes) -> Start:
         tensors, metadata = tensor_format.decode(payload)
         notes = tensor_format.parse_json(metadata["start"], "its description")
         shared = named_tensors({name: tensors.pop(name) for name in notes["shared"]}, "a tensor")
-        hashes = notes.get("frozen_hashes")
+        hashes = notes["frozen_hashes"] or {}
         return Start(shared, bool(notes["by_name"]), [str(one) for one in notes["supports"]],
                      [str(one) for one in notes["names"]],
                      {str(a): str(b) for a, b in notes["aliases"].items()},
-                     tensors, str(notes["frozen_hash"]), [str(one) for one in notes["buffers"]],
-                     None if hashes is None else {name: str(one) for name, one in hashes.items()},
+                     tensors, [str(one) for one in notes["buffers"]],
+                     {name: str(one) for name, one in hashes.items()},
                      {name: str(one) for name, one in notes.get("labels", {}).items()},
                      {name: str(one) for name, one in notes.get("configuration", {}).items()})
     except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -131,7 +130,7 @@ def adopt(start: Start, hooks: ModuleHooks | None, first: Start, warn: Warn) -> 
     if other := configuration.difference(hooks.configuration, first.configuration):
         raise ValueError(f"the first node's model has {other}; all nodes need the same "
                          "configuration, so name the labels in the code and not from the data")
-    if other := hooks.other_frozen(first.frozen_hashes, first.frozen_hash):
+    if other := hooks.other_frozen(first.frozen_hashes):
         raise ValueError(f"{label} has {other}, and they are too large to be sent: load the same "
                          "file on every host, or call torch.manual_seed before making the module")
     _overwrite(start, hooks, Source(label, {**first.shared, **first.unshared}, True),

@@ -124,11 +124,15 @@ class ModuleState(ModuleHooks):
         entries = self.entries()
         return {"entries": {name: shards.whole(entries[name])
                             for name in self.local + self.small_frozen},
-                "frozen_hash": "" if self.frozen_are_small() else self.frozen_hash(),
                 "frozen_hashes": self.frozen_hashes()}
 
     def restore(self, saved: Mapping[str, Any]) -> None:
-        if other := self.other_frozen(saved.get("frozen_hashes"), saved["frozen_hash"]):
+        if "frozen_hashes" in saved:
+            other = self.other_frozen(saved["frozen_hashes"])
+        else:  # a checkpoint of release 0.3.0 or earlier has one hash of them all
+            own = "" if self.frozen_are_small() else self.frozen_hash()
+            other = "" if saved["frozen_hash"] == own else "other frozen parameters"
+        if other:
             raise ValueError(f"it was saved with {other}: load the same file, or call "
                              "torch.manual_seed as before")
         self.write({name: to_tensor(one) for name, one in saved["entries"].items()})
