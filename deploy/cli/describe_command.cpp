@@ -139,9 +139,7 @@ int describe_options(const swarm_options& options, const describe_arguments& a) 
 }
 
 int describe_swarm(const describe_arguments& a) {
-  const auto overrides = collect_overrides(a.overrides);
-  if (!overrides) return refuse(overrides.error());
-  const auto file = read_swarm_file(a.file, *overrides);
+  const auto file = read_command_swarm(a.file, a.overrides);
   if (!file) return refuse(file.error());
   const auto unlogged = log_access_of_swarm(a.access_log, a.file, file->options, "load");
   if (!unlogged.empty()) return refuse(unlogged);

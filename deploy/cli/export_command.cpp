@@ -138,7 +138,7 @@ int write_agreed_result(const export_arguments& a) try {
   if (std::error_code unknown; std::filesystem::is_directory(a.output, unknown) &&
                                !std::filesystem::is_empty(a.output, unknown))
     return refuse("-o: " + a.output + " holds files (accepted: a new or empty folder)");
-  const auto file = read_swarm_file(a.swarm);
+  const auto file = read_command_swarm(a.swarm);
   if (!file) return refuse(file.error());
   const auto& hosts = file->options.hosts.list;
   if (hosts.empty()) return refuse("--swarm: " + a.swarm + " has no hosts.list");

@@ -6,6 +6,7 @@
 
 #include "actors/network/membership/host_lists.hpp"
 #include "deploy/config/document.hpp"
+#include "deploy/config/overridden_text.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
@@ -103,15 +104,17 @@ std::string find_home(fleet_host& host) {
 
 class fleet_reader {
  public:
-  explicit fleet_reader(const std::filesystem::path& path)
-      : path_(path), folder_(std::filesystem::absolute(path).parent_path()) {}
+  fleet_reader(const std::filesystem::path& path, std::span<const override_value> overrides)
+      : path_(path),
+        folder_(std::filesystem::absolute(path).parent_path()),
+        overrides_(overrides) {}
 
   messages::result<fleet, config_error> read(const node& document) {
     problem wrong = read_keys(document);
     if (!wrong) wrong = read_swarm(document);
     if (!wrong) wrong = match_hosts();
     if (wrong) return messages::failure{*wrong};
-    return std::move(into_);
+    return with_overrides_stated(std::move(into_), overrides_);
   }
 
  private:
@@ -164,7 +167,7 @@ class fleet_reader {
     if (into_.swarm_path.empty()) {
       return error(document, "swarm", "missing", "the name of a swarm file");
     }
-    auto file = read_swarm_file(into_.swarm_path);
+    auto file = read_swarm_file(into_.swarm_path, overrides_);
     if (!file) return file.error();
     if (file->options.program.enabled()) {
       return error_at(*file, "program.file",
@@ -219,23 +222,37 @@ class fleet_reader {
 
   std::filesystem::path path_;
   std::filesystem::path folder_;
+  std::span<const override_value> overrides_;
   fleet into_;
   node hosts_;
 };
 
 }  // namespace
 
+messages::result<fleet, config_error> with_overrides_stated(
+    fleet f, std::span<const override_value> overrides) {
+  if (overrides.empty()) return f;
+  auto text = overridden_text(f.swarm_text, f.swarm_path, overrides, f.swarm);
+  if (!text) return messages::failure{text.error()};
+  auto again = read_swarm_text(*text, f.swarm_path, absolute(f.swarm_path).parent_path());
+  if (!again) return messages::failure{again.error()};
+  f.swarm_text = *std::move(text);
+  f.swarm = std::move(again->options);
+  return f;
+}
+
 messages::result<fleet, config_error> read_fleet_text(std::string_view text,
                                                       const std::filesystem::path& path) {
   auto document = parse_document(text, path.string());
   if (!document) return messages::failure{document.error()};
-  return fleet_reader(path).read(*document);
+  return fleet_reader(path, {}).read(*document);
 }
 
-messages::result<fleet, config_error> read_fleet_file(const std::filesystem::path& path) {
+messages::result<fleet, config_error> read_fleet_file(const std::filesystem::path& path,
+                                                      std::span<const override_value> overrides) {
   auto document = parse_document_file(path, "a fleet file");
   if (!document) return messages::failure{document.error()};
-  return fleet_reader(path).read(*document);
+  return fleet_reader(path, overrides).read(*document);
 }
 
 std::string to_yaml(const fleet& f, const std::filesystem::path& folder) {

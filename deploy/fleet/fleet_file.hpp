@@ -3,12 +3,14 @@
 #include <chrono>
 #include <cstddef>
 #include <filesystem>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "actors/core/plan/swarm_options.hpp"
 #include "deploy/config/config_error.hpp"
+#include "deploy/config/overrides.hpp"
 #include "deploy/fleet/archived_file.hpp"
 #include "messages/types/result.hpp"
 
@@ -37,7 +39,7 @@ struct fleet_host {
 /// A swarm, and the machines that it runs on.
 struct fleet {
   std::filesystem::path swarm_path;
-  std::string swarm_text;
+  std::string swarm_text;  ///< What the hosts get.
   swarm_options swarm;
   std::size_t restarts_max = 0;                                       ///< Of each host.
   std::chrono::microseconds restart_after = std::chrono::seconds(2);  ///< Doubles each time.
@@ -49,12 +51,18 @@ struct fleet {
   std::vector<std::string> node_flags{};  ///< Further ones for each `starling node`.
 };
 
-/// Reads a fleet file and the swarm file that it names.
+/// The fleet whose swarm file states `overrides` itself, so that hosts need none. `f.swarm` has
+/// been read with them.
+messages::result<fleet, config_error> with_overrides_stated(
+    fleet f, std::span<const override_value> overrides);
+
+/// Reads a fleet file and the swarm file that it names, with what overrides the latter.
 ///
 /// Errors: those of a swarm file; a key that is unknown, missing or out of its range; a host that
 ///         hosts.list does not have, or that is given twice or not at all; SSH keys for a host
 ///         that is here, or none for one that is elsewhere.
-messages::result<fleet, config_error> read_fleet_file(const std::filesystem::path& path);
+messages::result<fleet, config_error> read_fleet_file(
+    const std::filesystem::path& path, std::span<const override_value> overrides = {});
 
 /// The same for a text at hand; `path` names it in errors, and is where relative paths begin.
 messages::result<fleet, config_error> read_fleet_text(std::string_view text,

@@ -13,6 +13,7 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
+#include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
 
 namespace starling::deploy {
@@ -45,6 +46,13 @@ messages::result<std::vector<override_value>, config_error> collect_overrides(
   }
   if (flags.seed) all->push_back({"swarm.seed", *flags.seed, "--seed"});
   return all;
+}
+
+messages::result<swarm_file, config_error> read_command_swarm(const std::string& file,
+                                                              const override_flags& flags) {
+  const auto overrides = collect_overrides(flags);
+  if (!overrides) return messages::failure{overrides.error()};
+  return read_swarm_file(file, *overrides);
 }
 
 CLI::Validator whole_number(std::uint64_t min, std::uint64_t max) {

@@ -28,7 +28,13 @@ void add_override_flags(CLI::App& command, override_flags& into);
 
 /// The environment's overrides, then the flags'; of --set and --seed the latter holds.
 messages::result<std::vector<override_value>, config_error> collect_overrides(
-    const override_flags& flags);
+    const override_flags& flags = {});
+
+struct swarm_file;
+
+/// A swarm file as every command reads it: with the environment, and with its flags if it has any.
+messages::result<swarm_file, config_error> read_command_swarm(const std::string& file,
+                                                              const override_flags& flags = {});
 
 /// Accepts digits that make a number of this range, and nothing else.
 CLI::Validator whole_number(std::uint64_t min, std::uint64_t max);

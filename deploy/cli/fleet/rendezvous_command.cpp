@@ -48,7 +48,7 @@ int serve_rendezvous(const rendezvous_arguments& a) {
   if (!at) return refuse("--listen: " + at.error());
   auto allow = a.allow;
   if (a.swarm) {
-    const auto file = read_swarm_file(*a.swarm);
+    const auto file = read_command_swarm(*a.swarm);
     if (!file) return refuse(file.error());
     for (const auto& host : file->options.hosts.list) allow.push_back(host.peer);
     if (allow.empty()) return refuse("--swarm: " + *a.swarm + " names no hosts");

@@ -50,7 +50,9 @@ int show_status(const status_arguments& a) {
     if (names_cluster_run(a)) break;
     if (!std::filesystem::exists(target, error) && target.find(':') != target.npos) continue;
     if (a.targets.size() > 1) return refuse(target + ": several TARGETs are HOST:PORT each");
-    auto file = read_fleet_file(target);
+    const auto variables = collect_overrides();
+    if (!variables) return refuse(variables.error());
+    auto file = read_fleet_file(target, *variables);
     if (!file) return refuse(file.error());
     f = *std::move(file);
   }

@@ -122,10 +122,12 @@ int up(const up_arguments& a) {
   }
   if (!a.cluster.engine.empty())
     return up_on_cluster(a.file, output, a.yes, a.cluster, {a.json, a.quiet});
-  auto listed = read_fleet_file(a.file);
+  const auto variables = collect_overrides();
+  if (!variables) return refuse(variables.error());
+  auto listed = read_fleet_file(a.file, *variables);
   if (!listed) {
     const int status = refuse(listed.error());
-    if (read_swarm_file(a.file))
+    if (read_command_swarm(a.file))
       std::cerr << "hint: a swarm file needs --on slurm or --on kubernetes\n";
     return status;
   }

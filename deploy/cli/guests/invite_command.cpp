@@ -15,7 +15,9 @@
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/wire/address.hpp"
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
+#include "deploy/config/overridden_text.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/fleet/provision/certificate_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
@@ -116,9 +118,13 @@ std::string certify_guest(const invite_arguments& a, const std::vector<host_opti
 int invite(const invite_arguments& a) {
   const auto text = read_whole(a.file);
   if (!text) return refuse(text.error(), exit_usage);
-  if (text->size() > ticket_file_max) return refuse(a.file + ": longer than 1 MiB", exit_usage);
-  const auto file = read_swarm_file(a.file);
+  const auto variables = collect_overrides();
+  if (!variables) return refuse(variables.error());
+  const auto file = read_swarm_file(a.file, *variables);
   if (!file) return refuse(file.error());
+  const auto sent = overridden_text(*text, a.file, without_local_keys(*variables), file->options);
+  if (!sent) return refuse(sent.error());
+  if (sent->size() > ticket_file_max) return refuse(a.file + ": longer than 1 MiB", exit_usage);
   const auto seeds = read_key_file(a.key);
   if (!seeds) return refuse("--key: " + seeds.error(), exit_usage);
   const messages::identity self(seeds->signing, seeds->agreement);
@@ -147,7 +153,7 @@ int invite(const invite_arguments& a) {
   }
   const auto until = now + static_cast<std::int64_t>(a.hours) * 3600;
   ticket out;
-  out.swarm_file = *text;
+  out.swarm_file = *sent;
   out.seat = seat->name;
   out.seeds = fresh_seeds();
   const messages::identity guest(out.seeds.signing, out.seeds.agreement);

@@ -71,7 +71,7 @@ void confirm_ban(const ban_arguments& a, const messages::peer_id& peer,
 }
 
 int ban(const ban_arguments& a) {
-  const auto file = read_swarm_file(a.file);
+  const auto file = read_command_swarm(a.file);
   if (!file) return refuse(file.error());
   std::filesystem::path list = a.bans.empty() ? file->options.hosts.bans.string() : a.bans;
   if (list.empty() && a.file == standard_input) {

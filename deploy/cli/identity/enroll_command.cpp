@@ -35,7 +35,7 @@ messages::agent_identity page_for(const enroll_arguments& a, const radio_options
 }
 
 int enroll(const enroll_arguments& a) {
-  const auto file = read_swarm_file(a.file);
+  const auto file = read_command_swarm(a.file);
   if (!file) return refuse(file.error());
   try {
     using std::filesystem::perms;

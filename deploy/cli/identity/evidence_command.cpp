@@ -113,7 +113,7 @@ int check(const evidence_arguments& a) {
   }
   std::vector<host_options> hosts;
   if (a.swarm) {
-    auto file = read_swarm_file(*a.swarm);
+    auto file = read_command_swarm(*a.swarm);
     if (!file) return refuse(file.error());
     hosts = std::move(file->options.hosts.list);
   }

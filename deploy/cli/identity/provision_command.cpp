@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -44,6 +45,7 @@ struct provision_arguments {
   bool force = false;
   bool danger_force_removal = false;
   code_choice code{};
+  std::vector<override_value> variables{};
 };
 
 using read_fleet = messages::result<fleet, std::string>;
@@ -62,9 +64,9 @@ bool is_fleet_file(const node& document) {
   return is("hosts", node::kind::sequence) || is("swarm", node::kind::scalar);
 }
 
-read_fleet with_swarm_text(fleet f, std::string text, const std::string& file) {
+read_fleet with_swarm_text(fleet f, std::string text, const provision_arguments& a) {
   f.swarm_text = std::move(text);
-  auto again = read_swarm_text(f.swarm_text, file, std::filesystem::path(file).parent_path());
+  auto again = read_swarm_text(f.swarm_text, a.file, f.swarm_path.parent_path(), a.variables);
   if (!again) return unreadable(again.error());
   f.swarm = std::move(again->options);
   return f;
@@ -95,7 +97,7 @@ read_fleet with_removed(fleet f, const provision_arguments& a) {
     text = *std::move(rest);
     hosts.erase(host);
   }
-  return with_swarm_text(std::move(f), std::move(text), a.file);
+  return with_swarm_text(std::move(f), std::move(text), a);
 }
 
 read_fleet with_added(fleet f, const provision_arguments& a) {
@@ -106,12 +108,13 @@ read_fleet with_added(fleet f, const provision_arguments& a) {
   host_options one{*a.added, a.address, a.nodes};
   auto text = with_host(f.swarm_text, a.file, one, nodes_in_all(f.swarm) + a.nodes);
   if (!text) return unreadable(text.error());
-  return with_swarm_text(std::move(f), *std::move(text), a.file);
+  return with_swarm_text(std::move(f), *std::move(text), a);
 }
 
-/// The hosts of a swarm file, of which nothing more is known than that.
+/// The hosts of a swarm file, of which nothing more is known than that. The text is the user's,
+/// without the variables.
 read_fleet fleet_of_swarm(const provision_arguments& a) {
-  auto file = read_swarm_file(a.file);
+  auto file = read_swarm_file(a.file, a.variables);
   if (!file) return unreadable(file.error());
   fleet f;
   f.swarm_path = a.file;
@@ -140,9 +143,26 @@ read_fleet fleet_of_swarm(const provision_arguments& a) {
 }
 
 read_fleet fleet_of_file(const provision_arguments& a) {
-  auto file = read_fleet_file(a.file);
+  auto file = read_fleet_file(a.file, a.variables);
   if (!file) return unreadable(file.error());
   return *std::move(file);
+}
+
+/// Why --add and --remove cannot change the file; empty if they can.
+std::string why_not_editable(const provision_arguments& a) {
+  for (const auto& one : a.variables) {
+    if (one.key == "hosts.list" || one.key == "swarm.nodes") {
+      return std::format("it changes {} in {}, which {} overrides\nhint: unset that variable",
+                         one.key, a.file, one.origin);
+    }
+  }
+  return unwritable_file(a.file);
+}
+
+/// The output's own swarm file has got the change already, with the peer ids.
+bool is_output_copy(const provision_arguments& a) {
+  std::error_code missing;
+  return equivalent(std::filesystem::path(a.output) / "swarm.yaml", a.file, missing);
 }
 
 std::string needed(const provisioned_host& host) {
@@ -204,8 +224,8 @@ void print_new_list(const actors::host_list& list, const provision_arguments& a)
             << (output / actors::host_lists_file).string() << ", signed with "
             << (output / organiser_key_name).string() << ", which stays here.\n";
   if (list.number == 1) return;
-  std::cout << "Running hosts with `swarm.edition: 2` take it up once their folders have the new "
-            << "swarm.yaml and " << actors::host_lists_file << ".\n";
+  std::cout << "Running hosts take it up once their folders have the new swarm.yaml and "
+            << actors::host_lists_file << ".\n";
   if (list.forced) {
     std::cout << "The list is forced: if the removed hosts still run, there are two swarms.\n";
   } else if (!a.removed.empty()) {
@@ -249,6 +269,8 @@ void tell(const fleet& f, const provision_arguments& a, const provision_wishes& 
   }
   std::cout << "The swarm file with the peer ids is " << (wishes.output / "swarm.yaml").string()
             << "; each folder has a copy.\n";
+  for (const auto& one : a.variables)
+    std::cout << "It has " << one.key << " from " << one.origin << ".\n";
   if (new_list) print_new_list(*new_list, a);
   tell_places(f.swarm, !f.code.empty());
   if (f.swarm.checkpoint.every > 0 && !f.swarm.checkpoint.path.empty()) {
@@ -289,7 +311,7 @@ int provision_hosts(const provision_arguments& a) {
     return refuse("--remove takes a swarm file; of a fleet, delete the host from both files");
   }
   const bool edits_file = a.added || !a.removed.empty();
-  if (const auto why = edits_file ? unwritable_file(a.file) : ""; !why.empty()) {
+  if (const auto why = edits_file ? why_not_editable(a) : ""; !why.empty()) {
     return refuse((a.added ? "--add: " : "--remove: ") + why);
   }
   if (a.added && std::ranges::find(a.removed, *a.added) != a.removed.end()) {
@@ -297,14 +319,16 @@ int provision_hosts(const provision_arguments& a) {
   }
   const auto read = wishes.fleet ? fleet_of_file(a) : fleet_of_swarm(a);
   if (!read) return refuse(read.error());
-  const auto shipped = with_code(*read, a.code);
+  const auto stated = with_overrides_stated(*read, a.variables);
+  if (!stated) return refuse(stated.error());
+  const auto shipped = with_code(*stated, a.code);
   if (!shipped) return refuse(shipped.error());
   const auto made = provision(*shipped, wishes);
   if (!made) {
     refuse(made.error().why);
     return made.error().in_file ? exit_usage : exit_failed;
   }
-  if (edits_file) {
+  if (edits_file && !is_output_copy(a)) {
     const auto written = write_whole(a.file, read->swarm_text);
     if (!written) {
       refuse(written.error());
@@ -313,6 +337,13 @@ int provision_hosts(const provision_arguments& a) {
   }
   tell(*shipped, a, wishes, *made, new_list);
   return std::cout ? exit_success : exit_failed;
+}
+
+int provision_with_environment(provision_arguments a) {
+  auto variables = collect_overrides();
+  if (!variables) return refuse(variables.error());
+  a.variables = *std::move(variables);
+  return provision_hosts(a);
 }
 
 }  // namespace
@@ -385,7 +416,7 @@ void add_provision(CLI::App& program, int& status) {
   command->footer(
       "Existing files are kept. Running the command again creates only what is missing, for "
       "example for a host that was added or whose address changed.");
-  command->callback([a, &status] { status = provision_hosts(*a); });
+  command->callback([a, &status] { status = provision_with_environment(*a); });
 }
 
 }  // namespace starling::deploy

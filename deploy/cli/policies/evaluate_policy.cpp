@@ -34,9 +34,7 @@ messages::result<std::string, int> evaluate_saved_policy(const policy_arguments&
   using messages::failure;
   override_flags flags;
   flags.sets = given.sets;
-  const auto overrides = collect_overrides(flags);
-  if (!overrides) return failure{refuse(overrides.error())};
-  const auto file = read_swarm_file(given.swarm_file, *overrides);
+  const auto file = read_command_swarm(given.swarm_file, flags);
   if (!file) return failure{refuse(file.error())};
   const auto model = load_model(given.policy);
   if (!model) return failure{refuse(model.error())};

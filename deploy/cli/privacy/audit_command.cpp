@@ -86,9 +86,7 @@ int audit_swarm_file(const canary_audit_arguments& a) {
   if (!(a.noise_scale >= 0.01 && a.noise_scale <= 1)) {
     return refuse("--noise-scale: expected a number from 0.01 to 1");
   }
-  const auto overrides = collect_overrides(a.overrides);
-  if (!overrides) return refuse(overrides.error());
-  const auto file = read_swarm_file(a.file, *overrides);
+  const auto file = read_command_swarm(a.file, a.overrides);
   if (!file) return refuse(file.error());
   try {
     auto options = file->options;

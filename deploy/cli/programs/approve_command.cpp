@@ -28,9 +28,7 @@ struct approve_arguments {
 };
 
 int approve_program(const approve_arguments& a) {
-  const auto overrides = collect_overrides(a.overrides);
-  if (!overrides) return refuse(overrides.error());
-  const auto swarm = read_swarm_file(a.swarm, *overrides);
+  const auto swarm = read_command_swarm(a.swarm, a.overrides);
   if (!swarm) return refuse(swarm.error());
   const auto seeds = read_key_file(a.key);
   if (!seeds) return refuse("--key: " + seeds.error());

@@ -10,6 +10,17 @@
 using namespace starling::deploy;
 using namespace starling::deploy::testing;
 
+TEST_CASE("a fleet's hosts get a swarm file that states what overrides it") {
+  const sample_fleet sample;
+  sample.write("fleet.yaml", sample_hosts);
+  const std::vector<override_value> variables{
+      {"rounds.max", "17", "STARLING_ROUNDS_MAX", override_value::rank::environment}};
+  const auto f = read_fleet_file(sample.file(), variables);
+  REQUIRE(f);
+  CHECK(f->swarm.rounds.max == 17);
+  CHECK(f->swarm_text.ends_with("rounds:\n  max: 17\n"));
+}
+
 TEST_CASE("a fleet is its swarm and where each host runs") {
   const sample_fleet sample;
   const auto f = sample.read();

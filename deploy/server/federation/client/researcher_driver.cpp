@@ -97,6 +97,12 @@ void inherit_data(const submission& what, const run_plan& trained, run_plan& pla
     plan.settings["data.where"] = cohort_of(trained);
 }
 
+void add_variable(run_plan& plan, const override_value& variable) try {
+  add_setting(plan, variable);
+} catch (const std::invalid_argument& why) {
+  throw std::invalid_argument(variable.origin + ": " + why.what());
+}
+
 /// Sets the kind and the settings. Returns the file or folder that goes with the plan, if any.
 fs::path read_submission(submission& what, run_plan& plan) {
   const fs::path file = what.file;
@@ -114,6 +120,7 @@ fs::path read_submission(submission& what, run_plan& plan) {
     plan.kind = run_kind::statistics;
   } else {
     add_settings(plan, configured(parse_document_file(file, "a swarm file")), what.file);
+    for (const auto& variable : what.environment) add_variable(plan, variable);
     find_module(what, plan);
     attached = what.code.empty() ? what.script : what.code;
     if (!attached.empty()) plan.kind = run_kind::client;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "deploy/config/overrides.hpp"
 #include "deploy/server/federation/client/fetched_run_driver.hpp"
 
 namespace starling::deploy::federation {
@@ -23,6 +24,8 @@ struct submission {
   std::string repeats{};        ///< Instead of `file`: a run, whose plan the rest overrides.
   std::size_t more_rounds = 0;  ///< With `repeats`: starts from its model, for so many rounds.
   std::string module{};         ///< Instead of `script`: its name for `python -m`.
+  /// The command line's variables. They override a swarm file, and no other kind of `file`.
+  std::vector<override_value> environment{};
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(submission, file, code, sets, over, config, sites,
                                               minimum, script, start_from, project, tags, repeats,
