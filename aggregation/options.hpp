@@ -47,21 +47,17 @@ struct geometric_median {
 };
 struct centered_clipping {
   static constexpr double default_radius = 10;
-  /// Stands for `default_radius` where none is stated. It is the next double, because programs
-  /// read `radius` as a number, and a stated 10 must differ from it.
-  static constexpr double unstated_radius = 0x1.4000000000001p3;
+  static constexpr auto unstated_radius = std::nullopt;
 
-  double radius = unstated_radius;  ///< tau: how far one proposal pulls at most.
-  std::size_t iterations = 1;       ///< L.
+  std::optional<double> radius{};  ///< tau: how far one proposal pulls at most.
+  std::size_t iterations = 1;      ///< L.
   std::size_t byzantine_max = 0;
   /// tau is the median distance, if that is smaller. None: in a swarm that states no `radius`.
   std::optional<bool> derive_radius{};
 
-  [[nodiscard]] constexpr bool states_radius() const { return radius != unstated_radius; }
-  [[nodiscard]] constexpr double radius_max() const {
-    return states_radius() ? radius : default_radius;
-  }
-  /// Whether `states_radius` alone decides if the radius is derived. The values of the keys do not
+  [[nodiscard]] constexpr bool states_radius() const { return radius.has_value(); }
+  [[nodiscard]] constexpr double radius_max() const { return radius.value_or(default_radius); }
+  /// Whether the presence of `radius` alone decides if it is derived. The values of the keys do not
   /// show that, so checkpoints and hosts record it separately. Release 0.4.0 derived it either way.
   [[nodiscard]] constexpr bool has_default_values() const {
     return !derive_radius && radius_max() == default_radius;

@@ -50,7 +50,7 @@ TEST_CASE("centered clipping derives its default radius, except in a run of an e
 
 TEST_CASE("centered clipping: a printed file and a checkpoint keep whether the radius was stated") {
   const auto is_stated = [](const aggregation_options& how) {
-    return std::get<rule::centered_clipping>(how.rule).states_radius();
+    return std::get<rule::centered_clipping>(how.rule).radius.has_value();
   };
   for (const bool stated : {false, true}) {
     const auto run =
@@ -66,7 +66,7 @@ TEST_CASE("centered clipping: a printed file and a checkpoint keep whether the r
     actors::note_rules(run, saved);
     for (const auto rule : {rule::centered_clipping{}, rule::centered_clipping{.radius = 10}}) {
       aggregation_options how{.rule = rule};
-      CHECK(actors::restore_radius(how, &saved).empty() == (rule.states_radius() == stated));
+      CHECK(actors::restore_radius(how, &saved).empty() == (rule.radius.has_value() == stated));
       CHECK(is_stated(how) == stated);
     }
   }

@@ -46,14 +46,13 @@ void exchange_rule_numbers(aggregation_options& how,
         if constexpr (requires { rule.coordinates; }) number(rule.coordinates);
         if constexpr (requires { rule.filter; }) number(rule.filter, 1000);
         if constexpr (requires { rule.radius; }) {
-          int derives = rule.states_radius() ? 0 : 2;
+          int derives = rule.radius ? 0 : 2;  // 2: neither key is set
           if (rule.derive_radius) derives = int{*rule.derive_radius};
-          rule.radius = rule.radius_max();
-          number(rule.radius);
+          double radius = rule.radius_max();
+          number(radius);
           number(derives, 2);
           if (derives < 2) rule.derive_radius = derives == 1;
-          if (rule.has_default_values())
-            rule.radius = starling::rule::centered_clipping::unstated_radius;
+          if (radius != rule.radius_max()) rule.radius = radius;
         }
       },
       how.rule);
@@ -79,7 +78,7 @@ void note_rules(const plan& run, checkpoint& into) {
   }
   into.notes[rules_note] = text.str();
   const auto* clipping = std::get_if<rule::centered_clipping>(&run.options.aggregation.rule);
-  if (clipping != nullptr && clipping->has_default_values() && clipping->states_radius())
+  if (clipping != nullptr && clipping->has_default_values() && clipping->radius)
     into.notes[stated_radius_note] = "yes";
 }
 
@@ -93,9 +92,8 @@ std::string restore_radius(aggregation_options& how, const checkpoint* from) {
   if (from == nullptr || clipping == nullptr || !clipping->has_default_values()) return {};
   const bool revised = has_revised_rules(*from);
   const bool stated = from->notes.contains(stated_radius_note);
-  if (!revised || stated == clipping->states_radius()) return {};
-  clipping->radius =
-      stated ? centered_clipping::default_radius : centered_clipping::unstated_radius;
+  if (!revised || stated == clipping->radius.has_value()) return {};
+  clipping->radius = stated ? std::optional(centered_clipping::default_radius) : std::nullopt;
   return std::string("aggregation.radius: the run continues as its checkpoint began, with ") +
          (stated ? "a fixed radius of 10" : "a derived radius of at most 10");
 }

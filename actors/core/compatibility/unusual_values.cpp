@@ -86,7 +86,7 @@ void warn_of_trade_offs(const swarm_facts& facts, std::vector<std::string>& warn
   constexpr int fully_connected_max = 32;
   const auto& o = facts.options;
   const auto* clipping = std::get_if<rule::centered_clipping>(&o.aggregation.rule);
-  if (clipping != nullptr && clipping->derive_radius.value_or(!clipping->states_radius()) &&
+  if (clipping != nullptr && clipping->derive_radius.value_or(!clipping->radius) &&
       facts.run.live.terms.heard.contains(1) && o.nodes > 1)
     warnings.emplace_back(
         "centered_clipping cannot derive its radius from a single update; set aggregation.radius");
@@ -99,7 +99,7 @@ void warn_of_trade_offs(const swarm_facts& facts, std::vector<std::string>& warn
       std::ranges::count(o.hosts.list, "", &host_options::gateway) > fully_connected_max)
     warnings.emplace_back(
         "connecting each pair of so many hosts may outlast hosts.start_within; set "
-        "hosts.through_root: true, as swarm.edition: 2 does where it can");
+        "hosts.through_root: true");
 }
 
 /// In a sparse update most coordinates are unchanged, so a rule that ranks each coordinate takes

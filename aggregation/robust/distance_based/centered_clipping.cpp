@@ -58,7 +58,7 @@ centered_clipping::centered_clipping(const starling::rule::centered_clipping& op
     : radius_(options.radius_max()),
       iterations_(std::max<std::size_t>(options.iterations, 1)),
       derives_radius_(options.derive_radius) {
-  if (!derives_radius_ && options.states_radius()) derives_radius_ = false;
+  if (!derives_radius_ && options.radius) derives_radius_ = false;
 }
 
 /// The numbers of `carried_`.

@@ -8,17 +8,17 @@
 namespace starling::deploy {
 namespace {
 
-value<double> clipping_radius() {
-  using rule::centered_clipping;
-  auto how = real<double>({0, float_max, true});
-  how.write = [](double radius) { return printed(centered_clipping{radius}.radius_max()); };
-  how.read = [read = how.read](const node& from, const std::filesystem::path& folder,
-                               double& into) {
-    auto wrong = read(from, folder, into);
-    into = centered_clipping{into}.radius_max();  // no number in a file means "not stated"
-    return wrong;
-  };
-  return how;
+/// No radius is written as its limit, because stored hashes and other hosts have that number.
+value<std::optional<double>> clipping_radius() {
+  const auto number = real<double>({0, float_max, true});
+  return {number.type, number.accepted,
+          [read = number.read](const node& from, const std::filesystem::path& folder,
+                               std::optional<double>& into) {
+            return read(from, folder, into.emplace());
+          },
+          [](const std::optional<double>& radius) {
+            return printed(radius.value_or(rule::centered_clipping::default_radius));
+          }};
 }
 
 /// Where a rule holds f: one without a use for it does where there is a step before it.
@@ -66,8 +66,8 @@ void add_coordination(std::vector<key>& all) {
   all.push_back(make_key({"coordination.wait", set_by::anybody, hold::on_resume, scope::training},
                          duration(std::chrono::milliseconds(1)),
                          "Voting: the timeout of each step in the first attempt. The n-th attempt "
-                         "waits n times as long. With `rounds.wait_for_emulation`, the default is "
-                         "at least the emulated latency.",
+                         "waits n times as long. Without `rounds.deadline`, the default is at "
+                         "least the emulated latency.",
                          [](auto& o) { return &o.coordination.wait; }));
 }
 

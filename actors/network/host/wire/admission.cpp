@@ -23,7 +23,7 @@ bool has_fixed_radius(const setting_map& own) {
 void add_radius_setting(const aggregation_options& how, setting_map& own) {
   const auto* clipping = std::get_if<rule::centered_clipping>(&how.rule);
   if (clipping != nullptr && clipping->has_default_values())
-    own[radius_setting] = clipping->states_radius() ? fixed_radius : "derived";
+    own[radius_setting] = clipping->radius ? fixed_radius : "derived";
 }
 
 std::string announced_settings(const setting_map& own) {

@@ -196,7 +196,7 @@ TEST_CASE("published vectors: centered clipping") {
   if (!file) return;
   const auto& published = outside::named(file->at("aggregators"), "CenteredClipping");
   const auto& with = published.at("params");
-  centered_clipping rule({.radius = with.at("tau"), .iterations = with.at("L")});
+  centered_clipping rule({.radius = with.at("tau").get<double>(), .iterations = with.at("L")});
   const auto all = cases::contributions_of(file->at("X").get<oracle::rows>());
   CHECK(cases::relative_error(laws::combined(rule, all, 1).parameters,
                               published.at("expected").get<oracle::row>()) <
@@ -209,7 +209,7 @@ TEST_CASE("recomputed vectors: centered clipping") {
   for (const auto& c : file->at("cases")) {
     const auto& expected = c.at("outputs").at("byzfl.CenteredClipping");
     const auto& with = expected.at("params");
-    centered_clipping rule({.radius = with.at("tau"), .iterations = with.at("L")});
+    centered_clipping rule({.radius = with.at("tau").get<double>(), .iterations = with.at("L")});
     const auto all = cases::contributions_of(c.at("X").get<oracle::rows>());
     CHECK(cases::relative_error(laws::combined(rule, all, 0).parameters,
                                 expected.at("peer").get<oracle::row>()) < cases::float_error_max);
