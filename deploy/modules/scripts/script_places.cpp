@@ -106,7 +106,6 @@ nlohmann::json run_for_script(const swarm_options& options, const run_wishes& wi
           {"module", options.script.module},
           {"arguments", options.script.arguments},
           {"output", options.script.output.string()},
-          {"waits", options.script.wait_for_model},
           {"shares_attached", options.script.share_attached},
           {"saves", options.checkpoint.enabled()},
           {"prompt", options.split.prompt},

@@ -105,7 +105,7 @@ class Round:
     def submit(self, examples: int, **metrics: Any) -> None:
         """Sends the model as it is now. Call it once in each round.
 
-        With edition 2, the model holds the swarm's aggregate when this returns.
+        The model holds the swarm's aggregate when this returns.
 
         Args:
             examples: The number of the node's training examples, over all of its ranks. It
@@ -195,23 +195,19 @@ class Node(Place):
         while (number := session.next_round()) is not None:
             usage.saved_by_torch.clear()
             yield Round(number, self._submit)
-            if not place["waits"]:
-                self._warn_of_own_files()
 
     def _submit(self, examples: int, metrics: Mapping[str, Any]) -> None:
         session, call = self._session, self._round._submitted_at
         assert session is not None and call is not None
         self._warn_of_own_files()
-        session.submit(examples, metrics,
-                       session.place["waits"] and not ends_body(call, self._loop))
+        session.submit(examples, metrics, not ends_body(call, self._loop))
 
     def _warn_of_own_files(self) -> None:
         assert self._session is not None
         for file in usage.saved_by_torch if self.nodes > 1 else ():
             self._session.warn_once(
                 "own file", f"{os.path.basename(file)} was saved while the model was its node's "
-                "own, and not the swarm's: save after submit"
-                + ", with swarm.edition: 2" * (not self._session.place["waits"]))
+                "own, and not the swarm's: save after submit")
 
     def _rounds_alone(self, count: int) -> Iterator[Round]:
         count = whole_number("alone", count, 0, 10**9)
@@ -229,15 +225,15 @@ def attach(model: Any, *state: Any, evaluate: Evaluate | None = None, share_all:
            ) -> Node:
     """Makes the model that of this script's node.
 
-    Under `--ranks`, every rank calls it. With edition 2, the model then holds the swarm's start.
+    Under `--ranks`, every rank calls it. The model then holds the swarm's start.
 
     Args:
         model: A PyTorch module, also with DDP or FSDP2, or a list or dict of modules; a Lightning
             or Hugging Face trainer, on which the script then calls `fit` or `train` once; a Keras
             model, or any object with `get_weights` and `set_weights`; or a list or dict of arrays
             or of trees of them, which is updated in place and read again at each `submit`.
-        *state: Further modules and parameters, such as a head or an average, which edition 2
-            aggregates too. And what checkpoints hold besides: optimizers and other objects with
+        *state: Further modules and parameters, such as a head or an average, which are
+            aggregated too. And what checkpoints hold besides: optimizers and other objects with
             `state_dict` and `load_state_dict`, generators, loaders, and dicts, lists or arrays
             that the script changes in place. A trainer brings its own.
         evaluate: Returns held-out figures of the present parameters, as a dict: "examples",

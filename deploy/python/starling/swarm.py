@@ -53,9 +53,8 @@ class Swarm:
 
     Args:
         file: A swarm file. Keywords override its keys.
-        **sections: A dict for each section of docs/reference/swarm-file.md; `edition`, `nodes`,
-            `seed` and `name` may stand alone. Use `edition=2` for a new swarm.
-            Values may be NumPy numbers, paths and `timedelta`s; None
+        **sections: A dict for each section of docs/reference/swarm-file.md; `nodes`, `seed` and
+            `name` may stand alone. Values may be NumPy numbers, paths and `timedelta`s; None
             leaves a key unset. `aggregation["rule"]` may be a function `rule(updates, weights,
             byzantine)`, which gets one row of changes for each node and returns one row.
 
@@ -185,8 +184,8 @@ class Swarm:
             **options: Any) -> Result:
         """Learns one column of a table from the others.
 
-        The table is typed, scaled and split as a file would be. With `edition=2`, Starling also
-        chooses the model, the optimizer and the length of the run.
+        The table is typed, scaled and split as a file would be. Starling also chooses the model,
+        the optimizer and the length of the run.
 
         Args:
             table: A DataFrame, a dict of columns, or the path of a table or a folder of tables.
@@ -270,8 +269,8 @@ class Swarm:
                  target: float | None = None, processes: bool = False, **options: Any) -> Result:
         """Searches for the minimum of a function within bounds. `search` takes named variables.
 
-        The section `strategy` names the optimizer. The default is CMA-ES in edition 2, and with
-        `constraints`, `evaluations` or `time_limit`; otherwise a particle swarm.
+        The section `strategy` names the optimizer. The default is CMA-ES; it is a particle swarm
+        where the nodes search as islands, such as with a topology or over 1,000 dimensions.
         A call that raises an `Exception` or returns NaN has failed, and the search goes on. If
         all calls fail, the first exception is raised here.
 

@@ -10,10 +10,9 @@ sys.path.append(str(APPS))
 import segment_script  # noqa: E402
 
 
-@pytest.mark.parametrize("rounds, edition", [(3, 1), (4, 1), (3, 2)])  # of whole epochs, and not
-def test_lightning_at_one_node_equals_the_script_alone(tmp_path, rounds, edition):
-    folder = Folder(tmp_path, "segment_script.py", [20], rounds={"max": rounds},
-                    swarm={"edition": edition})
+@pytest.mark.parametrize("rounds", [3, 4])  # of whole epochs, and not
+def test_lightning_at_one_node_equals_the_script_alone(tmp_path, rounds):
+    folder = Folder(tmp_path, "segment_script.py", [20], rounds={"max": rounds})
     folder.alone(STARLING_DATA="sites/north")
     alone = torch.load(tmp_path / "final-0.pt")
     folder.run("checkpoint.every=1", "checkpoint.path=saved", "rounds.until_loss_below=100")
@@ -88,19 +87,19 @@ torch.save(TEST.tensors, place.output_path + "/test.pt")
 AVERAGING = "callbacks.WeightAveraging(avg_fn=torch.optim.swa_utils.get_ema_avg_fn(0.9))"
 
 
-@pytest.mark.parametrize("edition, callback", [(2, ""), (2, AVERAGING), (1, AVERAGING)])
-def test_the_reported_loss_is_that_of_the_saved_model_and_of_lightning_s_own(tmp_path, edition,
+@pytest.mark.parametrize("shares, callback", [(True, ""), (True, AVERAGING), (False, AVERAGING)])
+def test_the_reported_loss_is_that_of_the_saved_model_and_of_lightning_s_own(tmp_path, shares,
                                                                              callback):
     if callback and not hasattr(lightning.pytorch.callbacks, "WeightAveraging"):
         pytest.skip("this release has no WeightAveraging")
-    folder = Folder(tmp_path, "", swarm={"edition": edition, "nodes": 2})
+    folder = Folder(tmp_path, "", swarm={"nodes": 2})
     folder.write(TASK.replace("OWN", callback))
-    result = folder.run("--report=run")
+    result = folder.run("--report=run", *["script.share_attached=false"] * (not shares))
     saved, (x, y) = saved_tensors(tmp_path / "run"), torch.load(tmp_path / "node-0/test.pt")
     loss = torch.nn.functional.cross_entropy(x @ saved["model.weight"].T + saved["model.bias"], y)
     assert result["loss"] == pytest.approx(float(loss), rel=1e-5)
     assert folder.said.count(f"module {loss:.5f}") == 2
-    if edition == 1:
+    if not shares:
         assert "a callback swaps in other weights" in folder.said
         return
     assert folder.said.count(f"checkpoint {loss:.5f}") == 2

@@ -160,9 +160,6 @@ def test_secure_sums_do_not_clip_running_statistics():
         lambda node: normed(node, 100), rounds=1) for enabled in (False, True))
     assert plain.arrays()["1.running_var"].max() > 200
     torch.testing.assert_close(secure.state_dict(), plain.state_dict())
-    clipped = star(4, secure_aggregation={"enabled": True, "wide_statistics": False}).train(
-        lambda node: normed(node, 100), rounds=1)
-    assert "wide_statistics" in clipped.figures["warnings"][0]
 
 
 def test_the_best_round_has_its_own_personal_layers():

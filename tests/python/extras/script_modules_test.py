@@ -31,11 +31,12 @@ for round in starling.attach(ATTACHED, optimizer).rounds():
 print("accuracy", accuracy(both))
 """
 SAVING = ("checkpoint.every=1", "checkpoint.path=saved")
+LOCAL = "script.share_attached=false"
 
 
 @pytest.fixture
 def folder(tmp_path):
-    return Folder(tmp_path, "", swarm={"edition": 2, "nodes": 2})
+    return Folder(tmp_path, "", swarm={"nodes": 2})
 
 
 def assert_resumes_exactly(folder, *flags):
@@ -48,17 +49,31 @@ def assert_resumes_exactly(folder, *flags):
 
 @pytest.mark.parametrize("attached, flags", [
     ("model, head, scale", ("strategy.kind=scaffold",)),
-    ("{'encoder': model, 'head': head, 'scale': scale}", ("swarm.edition=1",))])
+    ("{'encoder': model, 'head': head, 'scale': scale}", (LOCAL,))])
 def test_all_attached_modules_are_aggregated(folder, attached, flags):
     folder.write(TWO.replace("ATTACHED", attached)).run("rounds.max=60", *flags)
     assert folder.said.count("accuracy 1.0") == 2 and "warning" not in folder.said
 
 
-@pytest.mark.parametrize("attached, edition, said", [
-    ("model, head", 2, "trains ['scale'], which are not aggregated"),
-    ("model, head, scale", 1, "attach, with swarm.edition: 2")])
-def test_a_stepped_tensor_that_stays_behind_is_named(folder, attached, edition, said):
-    result = folder.write(TWO.replace("ATTACHED", attached)).run(f"swarm.edition={edition}")
+def test_a_second_module_is_aggregated_by_default(folder):
+    folder.write("""
+import starling, torch
+body, head = torch.nn.Linear(1, 1), torch.nn.Linear(1, 1, bias=False)
+node = starling.attach(body, head)
+for one in node.rounds():
+    head.weight.data.fill_(10 * node.number)
+    body.bias.data += 1
+    one.submit(examples=10)
+print("head", head.weight.item())
+""").run("rounds.max=2")
+    assert folder.said.count("head 5.0") == 2
+
+
+@pytest.mark.parametrize("attached, flags, said", [
+    ("model, head", (), "trains ['scale'], which are not aggregated"),
+    ("model, head, scale", (LOCAL,), "attach, without script.share_attached: false")])
+def test_a_stepped_tensor_that_stays_behind_is_named(folder, attached, flags, said):
+    result = folder.write(TWO.replace("ATTACHED", attached)).run(*flags)
     assert said in folder.said and result["rounds"] == 4
 
 
@@ -74,11 +89,11 @@ for round in node.rounds():
         for own, new in zip(ema.parameters(), model.parameters()): own.lerp_(new.detach(), 0.1)
     round.submit(examples=32)
 print("ends at", accuracy(ema))
-""").run("swarm.edition=1", "--report=first")
+""").run(LOCAL, "--report=first")
     assert folder.said.count("ends at 0.5") == 2
     folder.run("--start-from=first", "--report=second")
     assert folder.said.count("starts at 1.0") == folder.said.count("ends at 1.0") == 2
-    folder.run("--start-from=second", "swarm.edition=1")
+    folder.run("--start-from=second", LOCAL)
 
 
 def test_accelerate_s_loader_and_a_counter_resume(folder):
@@ -101,7 +116,7 @@ for round in starling.attach(model, optimizer, data, *attached).rounds():
 
 
 def test_a_private_loop_repeats_its_round_without_a_step(tmp_path):
-    folder = Folder(tmp_path, "", swarm={"edition": 2, "nodes": 2}).write(PLAIN + """
+    folder = Folder(tmp_path, "", swarm={"nodes": 2}).write(PLAIN + """
 optimizer = torch.optim.SGD(model.parameters(), lr=0.5)
 schedule = torch.optim.lr_scheduler.ExponentialLR(optimizer, 0.5)
 node = starling.attach(model, optimizer, schedule)

@@ -81,10 +81,9 @@ def test_hosts_keep_personal_layers_and_compress(tmp_path):
         assert site.loss == site.figures["site_figures"][0]["alone_loss"] == 2 * (node + 1)
 
 
-@pytest.mark.parametrize("keys", [{"hosts": {"agree_on_model": True}}, {"edition": 2}])
-def test_a_ring_of_hosts_ends_with_the_model_of_one_process(tmp_path, keys):
+def test_a_ring_of_hosts_ends_with_the_model_of_one_process(tmp_path):
     def train(name, _, as_host):
-        return starling.Swarm(tmp_path / "swarm.yaml", **keys
+        return starling.Swarm(tmp_path / "swarm.yaml"
                               ).train(Site, report=tmp_path / f"{name}.out", **as_host)
 
     results = [one.result() for one in run_hosts(tmp_path, train, (1, 3, 1), "ring")]
@@ -97,7 +96,7 @@ def test_a_ring_of_hosts_ends_with_the_model_of_one_process(tmp_path, keys):
     assert [file.read_bytes() for file in tmp_path.glob("*.out/swarm_model.safetensors")
             ] == [(tmp_path / "saved").read_bytes()] * 3
     loaded = {starling.load(folder).arrays()["w"].tobytes() for folder in tmp_path.glob("*.out")}
-    assert len(loaded) == (1 if "edition" in keys else 3)
+    assert len(loaded) == 1
 
 
 @pytest.mark.parametrize("client, message", [(Counter, "needs names"), (Site, "no parameters")])

@@ -22,7 +22,7 @@ PLAIN = "import numpy, starling\nnode = starling.attach(weights := [numpy.zeros(
 
 @pytest.fixture
 def folder(tmp_path):
-    return Folder(tmp_path, "rounds_script.py", swarm={"edition": 2, "nodes": 2}, rounds={"max": 3})
+    return Folder(tmp_path, "rounds_script.py", swarm={"nodes": 2}, rounds={"max": 3})
 
 
 def notes(folder, node=0):
@@ -136,12 +136,11 @@ def test_submit_at_the_end_of_an_inner_loop_still_waits(folder):
     assert weights[0][0] == 1.5 * round.number""")).run()
 
 
-@pytest.mark.parametrize("edition", [1, 2])
-def test_attach_returns_with_the_starting_model(folder, edition):
+def test_attach_returns_with_the_starting_model(folder):
     folder.run("--report=first", "--", NOTES)
-    folder.run(f"swarm.edition={edition}", "--start-from=first", "--", NOTES)
+    folder.run("--start-from=first", "--", NOTES)
     assert notes(folder, 1)["start"][0] == 3.5
-    assert notes(folder)["seen"][0] == {1: 4.5, 2: 5.5}[edition]
+    assert notes(folder)["seen"][0] == 5.5
 
 
 @pytest.mark.parametrize("source, flags, said", [
@@ -150,10 +149,9 @@ def test_attach_returns_with_the_starting_model(folder, edition):
     (PLAIN, ("script.data=[swarm.yaml]",), "has not asked for its node's data"),
     (PLAIN.replace(" + node.number", ""), (), "have sent the same update"),
     (PLAIN + "    numpy.save('best.npy', weights)", (), "several nodes write best.npy"),
-    (PLAIN + "weights[0] += 1", ("swarm.edition=1",), "ends with other weights"),
     (PLAIN.replace(LOOP, "\nweights[0] += 1" + LOOP), (), "changed its model after attach"),
     (PLAIN + "    numpy.save(node.output_path + '/best.npy', weights)", (), None),
-    (PLAIN + "numpy.save('final.npy', weights)", ("swarm.edition=1",), None)])
+    (PLAIN + "numpy.save('final.npy', weights)", (), None)])
 def test_what_would_be_silently_wrong_is_warned_of(folder, source, flags, said):
     folder.write(source).run(*flags)
     assert said in folder.said if said else "warning" not in folder.said

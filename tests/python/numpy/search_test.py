@@ -64,24 +64,26 @@ def test_a_generation_uses_all_workers():
     assert result.figures["search"]["failed"] == 0
 
 
-@pytest.mark.parametrize("edition", [1, 2])
-def test_an_exception_fails_one_call_unless_all_fail(edition):
+@pytest.mark.parametrize("shared", [False, True])
+def test_an_exception_fails_one_call_unless_all_fail(shared):
+    search = swarm(objective={"shared": shared})
     calls = iter(range(10**6))
     with pytest.warns(UserWarning, match="ZeroDivisionError"):
-        result = starling.Swarm(edition=edition).minimise(
+        result = search.minimise(
             lambda x: 1 / 0 if next(calls) % 50 == 7 else bowl(x), *BOX)
     assert result.loss < 0.01
     with pytest.raises(KeyError, match="typo"):
-        starling.Swarm(edition=edition).minimise(lambda x: {}["typo"], *BOX)
+        search.minimise(lambda x: {}["typo"], *BOX)
     with pytest.raises(SystemExit):
-        starling.Swarm(edition=edition).minimise(lambda x: sys.exit(), *BOX)
+        search.minimise(lambda x: sys.exit(), *BOX)
 
 
-def test_noise_is_no_lie_and_no_call_is_repeated_in_edition_1():
+def test_noise_is_no_lie_and_no_call_is_repeated_on_islands():
+    islands = swarm(objective={"shared": False})
     random, calls = np.random.default_rng(0), []
-    noisy = starling.Swarm().minimise(
+    noisy = islands.minimise(
         lambda x: (calls.append(x.tobytes()), bowl(x) + 1e-9 * random.random())[1], *BOX)
-    assert noisy.loss == pytest.approx(starling.Swarm().minimise(bowl, *BOX).loss, abs=1e-6)
+    assert noisy.loss == pytest.approx(islands.minimise(bowl, *BOX).loss, abs=1e-6)
     assert len(set(calls)) == len(calls)
 
 

@@ -186,6 +186,17 @@ def test_a_wrong_keyword_is_a_type_error_that_helps(call, message):
         call()
 
 
+def test_edition_2_is_accepted_without_effect_and_edition_1_names_the_upgrade_step(tmp_path):
+    (file := tmp_path / "swarm.yaml").write_text("swarm: {seed: 3}")
+    for source in (None, file):
+        plain, named = (starling.Swarm(source, **keys).minimise(sum, [0, 0], [1, 1], rounds=3)
+                        for keys in ({}, {"edition": 2}))
+        assert named.figures["model_hash"] == plain.figures["model_hash"]
+        assert named.figures["warnings"] == [] and named.point is not None
+        with pytest.raises(ValueError, match=r"(?s)swarm.edition.*--print"):
+            starling.Swarm(source, edition=1).train(Counter)
+
+
 def test_wrong_descriptions_say_what_is_accepted():
     with pytest.raises(ValueError, match="topology.kind.*accepted"):
         starling.Swarm(topology={"kind": "stern"}).train()

@@ -1,8 +1,7 @@
 """Lets a Lightning `Trainer` exchange its parameters between its own steps.
 
-A round that ends with an epoch is exchanged after its last batch, which a resumed run repeats, or
-in edition 1 when the next epoch starts. So a resumed run never begins with the end of an epoch of
-which it has seen no batch.
+A round that ends with an epoch is exchanged after its last batch, which a resumed run repeats. So
+a resumed run never begins with the end of an epoch of which it has seen no batch.
 """
 from __future__ import annotations
 
@@ -77,8 +76,9 @@ class _Client(TorchClient):
             self._swapped_in = [np.array(one) for one in own]
             self.load(judged)
             self.warn("a callback swaps in other weights, such as an average, which are not "
-                      "aggregated: the run's figures and model are without them. With "
-                      "swarm.edition: 2, Lightning's WeightAveraging is aggregated")
+                      "aggregated: the run's figures and model are without them. Lightning's "
+                      "WeightAveraging is aggregated, unless script.share_attached is false or "
+                      "rows are private")
 
     def redo_swap(self) -> None:
         if self._swapped_in is not None:
@@ -218,9 +218,6 @@ class _Exchange:
         self._client = _Client(trainer, *self._arguments)
         self._rounds = rounds = TrainerRounds(Session(self._client))
         rounds.reject_early_stopping(trainer.callbacks, _library(trainer).callbacks.EarlyStopping)
-        if trainer.checkpoint_callbacks and rounds.place["nodes"] > 1 and not rounds.place["waits"]:
-            rounds.session.warn("Lightning's own validations and checkpoints are of each node's "
-                                "own model; with swarm.edition: 2 they are of the swarm's")
         total = trainer.estimated_stepping_batches
         if rounds.place["private_rows"]:
             self._protect_rows(trainer, module, total)
@@ -253,7 +250,7 @@ class _Exchange:
         self._check_steps_of_batch(trainer)
         rounds.count_step()
         is_last = trainer.is_last_batch or batch_idx + 1 == trainer.num_training_batches
-        if rounds.is_due and (not is_last or rounds.place["waits"] or rounds.session.is_repeating):
+        if rounds.is_due:
             if averaging := self._client.averaging:  # it ignores Lightning's calls that follow
                 averaging.on_train_batch_end(trainer, module, outputs, batch, batch_idx)
                 if is_last:

@@ -80,7 +80,7 @@ class Session:
 
     def load_start(self) -> None:
         """Gives the model the parameters that the run begins with."""
-        if not (self.place["waits"] and are_ready()):
+        if not are_ready():
             return self.load_start_file()
         self._agree()
         assert self._start is not None
@@ -182,14 +182,6 @@ class Session:
     def after_script(self) -> None:
         """Warns of what shows only at its end."""
         self.warn(usage.unread_settings(self.place))
-        if self.final_model is None or not self.place["has_node"] or self.place["waits"] \
-                or self.place["nodes"] == 1 or self._ranks is None or self._ranks.count > 1:
-            return
-        with contextlib.suppress(Exception):  # the script may have taken its model apart
-            if self._differs_from(self.final_model):
-                self.warn("the script ends with other weights than the swarm's. A file that it has "
-                          "saved in its loop holds only its node's model; with swarm.edition: 2, "
-                          "code after submit sees the swarm's")
 
     # What `PrivateSteps` takes from the runtime, which is in the host's process here.
 

@@ -115,7 +115,7 @@ class TorchClient(ScriptClient):
         self.loaders = [one for one in self.state if isinstance(one, Generators)]
         self._remedy = ("privacy.epsilon protects one module, so make one of them all"
                         if place.get("private_rows") else "pass their modules to attach"
-                        + ", with swarm.edition: 2" * (not self.shares_attached))
+                        + ", without script.share_attached: false" * (not self.shares_attached))
         self._hooks: list[Any] = []
         self._corrections: list[Corrections] = []
         self._steps = StepWatch(lambda text: self.warn(text))
