@@ -181,7 +181,6 @@ void draw_healing(scenario& drawn) {
     o.rounds.max = 16 + random.below(8);
     o.rounds.deadline = round_options{}.deadline;
     o.rounds.deadline_given = false;
-    o.rounds.wait_for_emulation = true;
     o.faults.work = milliseconds(700 + random.below(800));
     for (auto& fault : drawn.host_faults) fault.at *= 5;
   }

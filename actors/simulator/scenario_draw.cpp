@@ -238,7 +238,6 @@ void draw_emulated_delays(scenario& drawn) {
   drawn.features.emplace_back("emulated_delays");
   o.rounds.deadline = round_options{}.deadline;
   o.rounds.deadline_given = false;
-  o.rounds.wait_for_emulation = true;
   o.faults.work = std::chrono::milliseconds(1 + random.below(drawn.on_hosts() ? 1'500 : 9'000));
   if (random.below(2) == 0) o.emulate.latency = std::chrono::milliseconds(random.below(4'000));
   if (!drawn.on_hosts() && random.below(2) == 0)

@@ -16,7 +16,7 @@ bool has_timely_links(const scenario& drawn) {
 
   const auto& links = o.emulate;
   const auto work = o.faults.work * (o.faults.slow > 0 ? o.faults.slow_factor : 1.0);
-  const bool in_time = o.rounds.wait_for_emulation.value_or(false) ||
+  const bool in_time = o.rounds.has_default_deadline() ||
                        work + 8 * (links.latency + links.jitter) < o.rounds.deadline;
   return links.loss == 0 && links.partitions.empty() && o.faults.absent == 0 &&
          o.faults.absences.empty() && in_time;
@@ -113,8 +113,7 @@ std::map<std::string, messages::duration> hosts_that_return(const scenario& draw
       o.rounds.quorum < 1 && !std::holds_alternative<server::plain>(o.server.step);
   const bool waits_too_little =
       o.emulate.latency > o.coordination.wait &&
-      (!o.rounds.wait_for_emulation.value_or(false) || !o.rounds.has_default_deadline() ||
-       o.coordination.wait != coordination_options{}.wait);
+      (!o.rounds.has_default_deadline() || o.coordination.wait != coordination_options{}.wait);
   const bool may_disagree = o.coordination.mode == coordination_mode::vote &&
                             (o.rounds.quorum <= 0.5 || moments_differ || waits_too_little);
   const bool crashes = !o.faults.crashes.empty() || !drawn.message_crashes.empty();

@@ -123,7 +123,7 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
       file->warnings.push_back(
           "is this host's own model; for the one that all hosts have signed, "
           "name " +
-          agreed.string() + ", or train with swarm.edition: 2");
+          agreed.string());
   }
   const std::string prefix = name + ": ";
   for (auto& warning : file->warnings) warning.insert(0, prefix);

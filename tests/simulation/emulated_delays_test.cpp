@@ -1,9 +1,8 @@
-// The default deadline and emulated work and links: `rounds.wait_for_emulation`.
+// The default deadline and emulated work and links.
 
 #include <regex>
 
 #include "actors/core/checkpoint/save_schedule.hpp"
-#include "deploy/config/presets.hpp"
 #include "deploy/library/swarm_builder.hpp"
 #include "tests/simulation/pair_runs.hpp"
 
@@ -54,7 +53,6 @@ void check_slowed(const pair_case& one) {
   const auto patient = final_models(run.result);
   run.options.rounds.deadline = round_options{}.deadline;
   run.options.rounds.deadline_given = false;
-  run.options.rounds.wait_for_emulation = true;
   run.options.checkpoint.every = checkpoint_every;
   run.result = run_plan(actors::prepare(run.options, run.own).run, run.checkpoints);
   CHECK_MESSAGE(run.result.succeeded(), run.result.detail);
@@ -66,12 +64,12 @@ void check_slowed(const pair_case& one) {
 
 }  // namespace
 
-TEST_CASE("emulated delays: edition 2 waits for them in every topology") {
+TEST_CASE("emulated delays: the default deadline waits for them in every topology") {
   for (const auto& topology : actors::swarm_topologies) {
     const auto undelayed = run_small({topology.settings});
     for (const std::string_view delay : delays) {
       INFO(topology.name, ": ", delay);
-      const auto run = run_small({topology.settings, delay, "swarm.edition=2"});
+      const auto run = run_small({topology.settings, delay, "rounds.deadline=2s"});
       CHECK(run.stopped_by == stop_reason::rounds_done);
       CHECK(run.model_hash == undelayed.model_hash);
       CHECK(run.virtual_seconds >= 18);
@@ -79,12 +77,12 @@ TEST_CASE("emulated delays: edition 2 waits for them in every topology") {
   }
 }
 
-TEST_CASE("emulated delays: a failure in edition 1 names a deadline that would do") {
-  const std::regex advice("set rounds.deadline: ([0-9]+s), .*swarm.edition: 2");
+TEST_CASE("emulated delays: a deadline that they outlast names one that would do") {
+  const std::regex advice("set rounds.deadline: ([0-9]+s)");
   for (const auto& topology : actors::swarm_topologies) {
     for (const std::string_view delay : {"faults.work=10s; faults.slow=1", delays[1], delays[2]}) {
       INFO(topology.name, ": ", delay);
-      const auto run = run_small({topology.settings, delay});
+      const auto run = run_small({topology.settings, delay, "rounds.deadline=2s"});
       CHECK(run.stopped_by == stop_reason::quorum_lost);
       std::smatch found;
       REQUIRE(std::regex_search(run.detail, found, advice));
@@ -100,8 +98,7 @@ TEST_CASE("emulated delays: a silent node or a dead link still runs into the dea
       for (const std::string_view fault :
            {"adversaries.count=2; adversaries.attack=drop", "links.emulate.loss=1"}) {
         INFO(topology, "; ", delay, "; ", fault);
-        const auto run =
-            run_small({topology, delay, fault, "swarm.edition=2; swarm.nodes=4; rounds.quorum=1"});
+        const auto run = run_small({topology, delay, fault, "swarm.nodes=4; rounds.quorum=1"});
         CHECK(run.stopped_by == stop_reason::quorum_lost);
         CHECK(run.virtual_seconds < 1'000);
         CHECK(run.detail.find("rounds.deadline") == std::string::npos);
@@ -117,9 +114,9 @@ TEST_CASE("emulated delays: peers give up on a silent node together") {
     for (const std::string_view delay :
          {delays[0], delays[1], delays[2], "links.emulate.latency=3s; links.emulate.jitter=2s"}) {
       INFO(swarm, "; ", delay);
-      const auto run = run_small({swarm, delay, "swarm.edition=2; rounds.max=4",
-                                  "adversaries.count=1; adversaries.attack=drop",
-                                  "aggregation.rule=auto; aggregation.byzantine=1"});
+      const auto run =
+          run_small({swarm, delay, "rounds.max=4", "adversaries.count=1; adversaries.attack=drop",
+                     "aggregation.rule=auto; aggregation.byzantine=1"});
       CHECK_MESSAGE(run.succeeded(), run.detail);
       CHECK(run.warnings.size() == 1);  // of the silent node, and of no other
     }
@@ -128,7 +125,7 @@ TEST_CASE("emulated delays: peers give up on a silent node together") {
 
 TEST_CASE("emulated delays: a vote that they outlast names a wait that would do") {
   constexpr auto vote =
-      "swarm.edition=2; swarm.nodes=4; topology.kind=mesh; coordination.mode=vote; "
+      "swarm.nodes=4; topology.kind=mesh; coordination.mode=vote; "
       "links.emulate.latency=60s";
   CHECK(run_small({vote}).succeeded());
   const auto run = run_small({vote, "coordination.wait=1s"});
@@ -137,46 +134,50 @@ TEST_CASE("emulated delays: a vote that they outlast names a wait that would do"
   CHECK(run_small({vote, "coordination.wait=60s"}).succeeded());
 }
 
-TEST_CASE("emulated delays: a deadline that is set passes in edition 2") {
-  const auto run =
-      run_small({"topology.kind=star; swarm.edition=2; rounds.deadline=2s", delays[0]});
+TEST_CASE("emulated delays: a deadline that is set passes") {
+  const auto run = run_small({"topology.kind=star; rounds.deadline=2s", delays[0]});
   CHECK(run.stopped_by == stop_reason::quorum_lost);
   CHECK(run.detail.ends_with("take up to 10 s in a round, so set rounds.deadline: 40s"));
 }
 
-TEST_CASE("emulated delays: edition 2 waits for a program's own links") {
-  const auto run_in = [](unsigned edition) {
+TEST_CASE("emulated delays: the default deadline waits for a program's own links") {
+  const auto run_with = [](const round_options& rounds) {
     return swarm_builder()
-        .edition(edition)
         .nodes(3)
         .topology(topology::star{})
-        .rounds({.max = 2})
+        .rounds(rounds)
         .links([](messages::node_id, std::size_t) { return std::make_unique<distant_link>(); })
         .build()
         .train(model::softmax{}, strategy::sgd{}, dataset::digits{.samples = 100})
         .virtual_time()
         .run();
   };
-  CHECK(run_in(1).stopped_by == stop_reason::quorum_lost);
-  CHECK(run_in(2).stopped_by == stop_reason::rounds_done);
-}
-
-TEST_CASE("emulated delays: every preset without a deadline waits for them") {
-  for (const auto& preset : deploy::presets()) {
-    INFO(preset.name);
-    const auto rounds = read_options(preset.text, {"faults.work=1min"}).rounds;
-    CHECK(rounds.wait_for_emulation.value_or(false) == rounds.has_default_deadline());
-  }
+  CHECK(run_with({.max = 2, .deadline = 3s}).stopped_by == stop_reason::quorum_lost);
+  CHECK(run_with({.max = 2}).stopped_by == stop_reason::rounds_done);
 }
 
 TEST_CASE("emulated delays: a snapshot resumes whether or not the next run waits") {
-  outcome run{.options = read_options(
-                  small_task, {"swarm.edition=2; rounds.max=6; faults.work=300ms; faults.slow=1"})};
+  outcome run{.options =
+                  read_options(small_task, {"rounds.max=6; faults.work=300ms; faults.slow=1"})};
   run.options.checkpoint.every = checkpoint_every;
   run.result = run_plan(actors::prepare(run.options).run, run.checkpoints);
   CHECK(resumed(run, run.checkpoints.at(0)).model_hash == run.result.model_hash);
-  run.options.rounds.wait_for_emulation = false;
+  run.options.rounds.deadline_given = true;
   CHECK(resumed(run, run.checkpoints.at(0)).model_hash == run.result.model_hash);
+}
+
+TEST_CASE("emulated delays: a snapshot of a run that did not wait goes on without waiting") {
+  outcome run{.options = read_options(small_task, {"rounds.max=6; rounds.quorum=0.5; swarm.nodes=4",
+                                                   "topology.kind=star; faults.work=300ms",
+                                                   "faults.slow=3; faults.slow_factor=10",
+                                                   "rounds.deadlines_missed_max=100"})};
+  run.options.checkpoint.every = checkpoint_every;
+  run.options.rounds.deadline_given = true;
+  run.result = run_plan(actors::prepare(run.options).run, run.checkpoints);
+  run.options.rounds.deadline_given = false;
+  CHECK(resumed(run, run.checkpoints.at(0)).model_hash == run.result.model_hash);
+  std::vector<actors::checkpoint> others;
+  CHECK(run_plan(actors::prepare(run.options).run, others).model_hash != run.result.model_hash);
 }
 
 TEST_CASE("pairs: the default deadline waits for emulated delays with every feature" *

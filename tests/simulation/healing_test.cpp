@@ -27,7 +27,6 @@ actors::scenario healing_swarm(const std::string& topology, const std::string& s
   drawn.topology = topology == "hierarchical" ? "hierarchy" : topology;
   auto& o = drawn.options;
   o.faults.work = 1s;
-  o.rounds.wait_for_emulation = true;
   o.hosts.agree_on_model = true;
   o.hosts.continue_with = host_rule::majority;
   o.hosts.return_within = 2min;
@@ -291,7 +290,6 @@ TEST_CASE("healing: a site in two branches counts only if the branch of its upda
   o.faults.work = 1s;
   o.faults.slow = 3;
   o.faults.slow_factor = 3;
-  o.rounds.wait_for_emulation = true;
   for (const bool is_apart : {false, true}) {
     CAPTURE(is_apart);
     if (is_apart) o.hosts.list[3].role = host_role::aggregator;

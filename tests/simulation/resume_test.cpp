@@ -293,7 +293,7 @@ TEST_CASE("resume: a snapshot that cannot be used is a warning, and a damaged on
 // samples of version 3 again, with `starling run NAME.yaml --virtual-time --set rounds.max=4`.
 TEST_CASE("resume: the stored checkpoints of versions 2 and 3 end as uninterrupted runs") {
   const auto folder = support::source_folder() / "tests/deploy/library/state/samples";
-  // `emulated` has the last part, which `rounds.wait_for_emulation` adds.
+  // Only `emulated` has the last part. The others did not wait for the emulation.
   for (const std::string name : {"version2", "version3", "emulated"}) {
     CAPTURE(name);
     const unsigned version = name == "version2" ? 2 : 3;
@@ -304,7 +304,9 @@ TEST_CASE("resume: the stored checkpoints of versions 2 and 3 end as uninterrupt
     REQUIRE_MESSAGE(read, read.error());
     CHECK(read->version == version);
     CHECK(read->snapshot.empty() == (version == 2));
+    auto as_begun = file->options;
+    as_begun.rounds.deadline_given = name != "emulated";
     check_same_end(run_checkpointed(file->options, &*read).result,
-                   run_checkpointed(file->options).result, 4);
+                   run_checkpointed(as_begun).result, 4);
   }
 }

@@ -162,9 +162,6 @@ void warn_of_exchange(warning_rows& rows) {
   rows.push_back({{"rounds.work_max"},
                   {"rounds.deadline", [](facts f) { return f.options.rounds.deadline_given; }},
                   "that deadline passes even while hosts work"});
-  rows.push_back({{"rounds.wait_for_emulation"},
-                  {"rounds.deadline", [](facts f) { return f.options.rounds.deadline_given; }},
-                  "that deadline passes even during emulated work and transfers"});
 }
 
 void warn_of_evaluation(warning_rows& rows) {
@@ -416,10 +413,6 @@ void warn_of_operation(warning_rows& rows) {
                     if (!keys.empty()) found.key = keys.front();
                     return !keys.empty();
                   }});
-  rows.push_back(
-      {{"hosts.prefer_swarm_model"},
-       {"hosts.agree_on_model: false", [](facts f) { return !f.options.hosts.agree_on_model; }},
-       "there is no agreed model"});
   rows.push_back({{"hosts.compression"},
                   {"hosts.list run in one process",
                    [](facts f) { return !f.options.hosts.list.empty() && !as_host.holds(f); }},

@@ -250,8 +250,10 @@ struct plan {
   std::shared_ptr<class remote_worker> worker{};
   /// False in a run that release 0.3 or earlier has begun, which aggregates as it did then.
   bool revised_rules = true;
-  /// As `work`, for emulated work and transfers, also on virtual time.
-  std::shared_ptr<work_tracker> emulated_work{};
+  /// As `work`, for emulated work and transfers, also on virtual time. A snapshot of a run that did
+  /// not wait for them removes it.
+  mutable std::shared_ptr<work_tracker> emulated_work{};
+  bool only_implies_work = false;  ///< The only delay is the `faults.work` that virtual time adds.
   /// The organiser's lists up to the one of this run; null: the hosts cannot change.
   std::shared_ptr<const host_lists> lists{};
   std::uint64_t list_run_before = 0;  ///< The latest of those that this host has run; 0: none.

@@ -279,7 +279,11 @@ void restore_snapshot(const virtual_swarm& swarm, const checkpoint& from) {
   std::vector<pending_message> messages;
   a(messages);
   if (run.external && !a.complete()) a(*run.external);  // earlier versions end before it
-  if (a.has_more()) walk.exchange_emulation();
+  if (a.has_more()) {
+    walk.exchange_emulation();
+  } else {
+    run.emulated_work.reset();  // the run goes on as it began
+  }
   if (a.complete()) walk.deliver(std::move(messages));
   if (!a.complete()) throw invalid_swarm("--resume", "its snapshot belongs to another swarm");
 }

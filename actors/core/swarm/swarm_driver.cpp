@@ -332,6 +332,7 @@ void let_work_take_time(plan& run) {
       o.rounds.mode == round_mode::synchronous && o.rounds.quorum < 1 && o.adversaries.count > 0;
   if (o.faults.work.count() > 0 || run.split || run.search || (!peers_race && !adversaries_race))
     return;
+  run.only_implies_work = !o.emulates_delays();
   o.faults.work = std::max<std::chrono::microseconds>(std::chrono::milliseconds(10),
                                                       o.emulate.latency + o.emulate.jitter);
   o.faults.slow = 0;  // as the warning about it says

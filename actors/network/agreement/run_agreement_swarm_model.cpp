@@ -165,7 +165,7 @@ void run_agreement::add_swarm_model(run_result& result) const {
                        "each host keeps only its own model, because hosts.agree_on_model is not "
                        "set at " +
                            (others.empty() ? "another host" : messages::listed(others)) +
-                           "; set it, or swarm.edition: 2, there too");
+                           "; set it there too");
   }
   evaluation_pool pool(hosts_.size());
   std::vector<std::string> silent;

@@ -98,8 +98,8 @@ bool needs_unit_box(plan& run, const strategy::swarm& how, const optimizers::sea
     run.warn(run_cause::unusual_setting,
              "the widths of the coordinates differ by a factor of " +
                  messages::describe(messages::measure::count, ratio) +
-                 ", which hinders this optimizer\nhint: with swarm.edition: 2 it searches in the "
-                 "unit box");
+                 ", which hinders this optimizer\nhint: rescale them, or set objective.shared: "
+                 "true, which searches in the unit box");
   }
   return false;
 }
@@ -163,8 +163,8 @@ void add_particles(prepared& out, const plug_ins& own,
     }
     if (run.options.nodes == 1 && task.particles == 1) {
       run.warn(run_cause::unusual_setting,
-               "one node with one particle is no swarm, and finds little\nhint: use swarm.edition: "
-               "2, or raise strategy.particles");
+               "one node with one particle is no swarm, and finds little\nhint: raise "
+               "strategy.particles, or set objective.shared: true");
     }
   }
   run.strategies = [=, generations = optimizers::generations_of(how)](node_id id) {

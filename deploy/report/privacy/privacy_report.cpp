@@ -112,8 +112,7 @@ std::string clipping_warning(const run_result& result) {
   if (clipped == 0) return {};
   return "secure aggregation has clipped " + std::to_string(clipped) +
          " values of updates, so its means differ from the true ones: raise "
-         "secure_aggregation.range, or lower the learning rate; for batch normalisation between "
-         "hosts, set secure_aggregation.wide_statistics, as swarm.edition: 2 does";
+         "secure_aggregation.range, or lower the learning rate";
 }
 
 std::map<std::string, std::string> privacy_notes(const privacy_summary& privacy) {

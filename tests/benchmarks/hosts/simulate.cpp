@@ -33,7 +33,6 @@ swarm_options swarm_of(const std::string& topology, std::size_t hosts) {
                                   std::vector<std::size_t>(hosts, 1))
                      .options;
   options.faults.work = 1s;
-  options.rounds.wait_for_emulation = true;
   options.hosts.agree_on_model = options.hosts.sparse = true;
   options.hosts.continue_with = host_rule::majority;
   return options;

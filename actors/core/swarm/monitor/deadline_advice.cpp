@@ -59,10 +59,7 @@ std::string round_advice(const plan& run, std::uint64_t rounds_closed) {
   if (round < as_seconds(rounds.deadline)) return {};
   // Missing updates are requested again after a quarter of the deadline, which fills a slow link.
   return "; emulated work and transfers take up to " + rounded_up_seconds(round) +
-         " s in a round, so set rounds.deadline: " + rounded_up_seconds(4 * round) + "s" +
-         (rounds.has_default_deadline()
-              ? ", or rounds.wait_for_emulation: true, as swarm.edition: 2 does"
-              : "");
+         " s in a round, so set rounds.deadline: " + rounded_up_seconds(4 * round) + "s";
 }
 
 }  // namespace
