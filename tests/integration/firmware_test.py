@@ -204,14 +204,23 @@ class Firmware(unittest.TestCase):
                                 virtual=False)
         self.assertEqual((result["agents"]["leaf0"]["updates"], result["accuracy"]), (3, 1))
 
-    def test_an_image_of_release_0_4_trains_on_a_medium_of_its_own(self):
-        released = subprocess.run(["git", "-C", ROOT, "archive", "9fc7fca9"], capture_output=True)
+    def released_image(self, commit):
+        released = subprocess.run(["git", "-C", ROOT, "archive", commit], capture_output=True)
         if released.returncode != 0:
             self.skipTest("this clone lacks the release")
         subprocess.run(["tar", "-x", "-C", self.folder], input=released.stdout, check=True)
         self.call(self.folder / "deploy/firmware/build.sh", "--sodium", IMAGES / "libsodium",
                   "--profile", "embedded_min", "--samples", self.signs_table(), "mps2-an386")
-        image = self.folder / "build/firmware/mps2-an386/embedded_min.elf"
+        return self.folder / "build/firmware/mps2-an386/embedded_min.elf"
+
+    def test_an_image_of_release_0_4_is_rejected_by_name(self):
+        image = self.released_image("9fc7fca9")
+        self.write({"port": "qemu:mps2-an386"}, images=str(image.parents[1]))
+        self.run_swarm(status=1)
+        self.assertIn("is rejected: old_image (its firmware is older than release 0.5.0", self.said)
+
+    def test_an_image_of_release_0_5_trains(self):
+        image = self.released_image("d02e95c8")
         self.enrolled(image, "unix:line,server=on,wait=off", port="unix:line", link="lora",
                       data_rate=5, samples="own")
         result = self.run_swarm("data.kind=csv", "data.path=rows.csv", "data.scale=none",

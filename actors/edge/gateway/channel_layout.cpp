@@ -10,6 +10,12 @@ namespace starling::actors {
 using messages::agent_address;
 using transports::addressing;
 
+bool is_on_air_with_address(const agent_options& agent) {
+  return agent.modem == link::modem_kind::kiss ||
+         (agent.kind == link::radio_class::lora && !agent.emulated() &&
+          agent.network_server == link::network_server::none);
+}
+
 double duty_cycle_of(const agent_options& agent, const radio_options& radio) {
   if (agent.kind != link::radio_class::lora) return 1;
   const double usual =
@@ -40,12 +46,8 @@ bool share_channel(const agent_options& a, const agent_options& b, const radio_o
   return share_modem(a, b, radio) || (is_lora(a) && is_lora(b) && a.emulated() == b.emulated());
 }
 
-/// A modem of its own may still be on a channel with others.
 addressing addressing_of(const agent_options& one, std::size_t stations) {
-  if (stations > 1 || one.modem == link::modem_kind::kiss) return addressing::on;
-  const bool may_be_overheard =
-      is_lora(one) && !one.emulated() && one.network_server == link::network_server::none;
-  return may_be_overheard ? addressing::on : addressing::off;
+  return stations > 1 || is_on_air_with_address(one) ? addressing::on : addressing::off;
 }
 
 /// Divides lines into the classes of an equivalence, in their order.

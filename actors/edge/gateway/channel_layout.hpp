@@ -10,6 +10,9 @@ inline const messages::agent_profile& profile_of(const agent_options& agent) {
   return agent.signs ? messages::embedded_alloc : messages::embedded_min;
 }
 
+/// Whether its packets need an address even with a modem of its own, since others may hear them.
+bool is_on_air_with_address(const agent_options& agent);
+
 /// The share of any hour in which the agent may be on air, and so may its gateway.
 ///
 /// Throws: invalid_swarm where its channel lies in no sub-band.

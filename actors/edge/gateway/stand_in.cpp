@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "actors/edge/gateway/channel_layout.hpp"
 #include "optimizers/core/gradient/learning_rate.hpp"
 
 namespace starling::actors {
@@ -79,6 +80,8 @@ void stand_in::take_report() {
       problem += " (its firmware is older than release 0.5.0; flash it again)";
   } else if (link_.is_silent) {
     problem = "does not answer";
+    if (is_on_air_with_address(options_) && !link_.counts.contains("sessions"))
+      problem += " (firmware older than release 0.5.0 cannot; flash such a board again)";
   } else if (update_ && update_->samples == 0) {
     problem = "has no samples with the model's inputs and classes";
   } else if (setback_) {

@@ -7,16 +7,16 @@ import concurrent.futures
 import contextlib
 import hashlib
 import http.client
-import json
 import pathlib
 import random
 import re
 import shutil
+import signal
 import sqlite3
 import subprocess
 
 import standing
-from standing import PRIMES, ROOT, Api, Puppet, b64, bearer, until
+from standing import PRIMES, ROOT, Api, b64, bearer, until
 
 HUNDRED = list(range(100))  # 25 of them are prime
 JOB = {"wasm_base64": b64(PRIMES), "dataset": HUNDRED, "keep": True}
@@ -97,10 +97,9 @@ class Durability(standing.Standing):
         self.assertEqual(api("GET", "/readyz"), b"ok\n")
 
     def test_a_locked_database_is_read_and_rejects_writes_until_it_is_free(self):
-        api, puppet = self.serve(), Puppet(self.api.url)
+        api, worker = self.serve(), self.frozen_worker()
         digest = api("POST", "content", b"stored")["hash"]
         job = api.submit(dataset=HUNDRED)
-        shard = puppet.claim()
         until(lambda: api("GET", f"jobs/{job}")["status"] == "partial")
         with contextlib.closing(sqlite3.connect(self.folder / "runs/serve/jobs.sqlite")) as other:
             other.execute("BEGIN IMMEDIATE")
@@ -110,10 +109,10 @@ class Durability(standing.Standing):
             self.assertEqual(api("GET", f"jobs/{job}")["status"], "partial")
             self.assertEqual(api("GET", f"content/{digest}"), b"stored")
             self.assertEqual((api.metric("workers"), api("GET", "/healthz")), (1, b"ok\n"))
-            puppet.answer(shard, 25)
-            self.assertEqual(puppet.api.status, 503)
+            worker.send_signal(signal.SIGCONT)
+            until(lambda: api.metric("shard_answers_total") == 1)
+            self.assertEqual(api("GET", f"jobs/{job}")["status"], "partial")
         until(lambda: api("GET", "/readyz") == b"ok\n")
-        puppet.answer(shard, 25)
         self.assert_all_complete([job])
         api = self.restart()
         self.assertEqual([(one["id"], one["status"]) for one in api("GET", "jobs")["jobs"]],
@@ -190,11 +189,7 @@ class Credentials(standing.Standing):
                 answer = worker(method.upper(), re.sub(r"{\w+}", "0" * 64, path))
                 if worker.status != 403 or answer["error"] != "worker_token":
                     opened.add("/".join(path.removeprefix("/api/v1").split("/")[:2]))
-        self.assertEqual(opened, {"/healthz", "/readyz", "/content", "/work", "/connect"})
-        puppet = Puppet(api.url, **bearer("worker-token"))
-        job = api.submit(dataset=[7])
-        puppet.answer(puppet.claim(), 1)
-        self.assertEqual(api.result(job)["total_sum"], 1)
+        self.assertEqual(opened, {"/healthz", "/readyz", "/content", "/connect"})
         self.worker(self.token("worker-token"), "--has=new")
         self.assertEqual(api.result(api.submit(dataset=HUNDRED, needs=["new"]))["total_sum"], 25)
         self.assertIn("the token is missing or wrong", self.rejected_worker(self.token("other")))
@@ -252,30 +247,22 @@ class Credentials(standing.Standing):
         self.job("ban", self.token(), "nobody", status=1)
         self.assertIn("matches 0", self.said)
 
-    def test_a_banned_key_cannot_poll_and_its_shard_goes_to_another_worker(self):
-        api, puppet = self.serve(), Puppet(self.api.url)
+    def test_the_shard_of_a_banned_key_goes_to_another_worker(self):
+        api, _ = self.serve(), self.frozen_worker()
         job = api.submit(dataset=HUNDRED)
-        shard = puppet.claim()
-        api("PUT", f"bans/{shard['member']}")
-        self.assertEqual((puppet.say()["error"], puppet.api.status), ("banned", 403))
-        puppet.answer(shard, 99)
-        self.assertEqual(puppet.api.status, 403)
+        until(lambda: api("GET", f"jobs/{job}")["status"] == "partial")
+        peer = api("GET", "members")["workers"][0]["id"]
+        api("PUT", f"bans/{peer}")
+        until(lambda: api.metric("workers") == 0, seconds=10)  # silence alone takes 15 s
         self.worker()
-        self.assertEqual(api.result(job)["total_sum"], 25)
+        said = api.result(job)
+        self.assertEqual(said["total_sum"], 25)
+        self.assertNotIn(peer, said["breakdown"][0]["members"])
         for path, body in (("bans/nonsense", {}),
                            (f"bans/{'0' * 64}", {"reason": f"two\n{'1' * 64} lines"})):
             self.assertEqual((api("PUT", path, body)["error"], api.status), ("invalid", 400))
-        api("DELETE", f"bans/{shard['member']}")
-        self.assertEqual((puppet.say(busy=job), api("GET", "bans")),
-                         ({"wanted": False}, {"bans": []}))
-
-    def test_a_forged_request_in_the_name_of_a_worker_does_not_ban_it(self):
-        api, puppet = self.serve(), Puppet(self.api.url)
-        forged = standing.signed("telemetry", puppet.key, session="one")
-        forged["statement"] = json.dumps({**json.loads(forged["statement"]), "session": "two"})
-        self.assertEqual(api("POST", "work", {"telemetry": forged})["error"], "bad_signature")
-        self.assertEqual((puppet.say(busy=""), api("GET", "bans")),
-                         ({"wanted": False}, {"bans": []}))
+        api("DELETE", f"bans/{peer}")
+        self.assertEqual(api("GET", "bans"), {"bans": []})
 
     def test_a_server_without_a_token_warns_that_it_opens_a_shared_queue(self):
         self.serve()

@@ -10,10 +10,11 @@ import pathlib
 import random
 import re
 import signal
-import time
+
+from cryptography.hazmat.primitives.asymmetric import ed25519
 
 import standing
-from standing import PRIMES, ROOT, Puppet, module, until
+from standing import PRIMES, ROOT, module, until
 
 THOUSAND = list(range(1000))  # 168 of them are prime
 LOOP = module("(loop (br_if 0 (i32.load (local.get 0)))) (i32.const 0)")  # unless its item is 0
@@ -34,7 +35,7 @@ class Jobs(standing.Standing):
         printed = self.call("sh", "-ec", "".join(others))
         self.assertRegex(printed, "(?s)^25\n.*reason.*completed, signed by.*\n2\n$")
 
-    def test_work_waits_for_members_and_is_cut_by_what_they_can_carry(self):
+    def test_work_waits_for_members_and_shows_its_finished_shards(self):
         api = self.serve()
         job = api.submit(dataset=THOUSAND)
         self.assertEqual((api("GET", f"jobs/{job}")["status"], api.status),
@@ -42,18 +43,14 @@ class Jobs(standing.Standing):
         self.assertEqual(self.job("cancel", job), "cancelled")
         self.job("cancel", job)
         self.assertEqual((api("GET", f"jobs/{job}")["error"], api.status), ("not_found", 404))
-        large, small = Puppet(api.url, 3000), Puppet(api.url, 1000)
-        job = api.submit(dataset=THOUSAND[:200])
-        shard = large.claim()
-        self.assertEqual((shard["items"], small.claim()["items"]), (150, 50))
-        self.assertEqual(api.metric("shard_input_bytes_total"), 800)
-        for _ in range(2):
-            large.answer(shard, 35)
-        said = api("GET", f"jobs/{job}")
+        self.worker()
+        self.worker()
+        until(lambda: api.metric("workers") == 2)
+        job = api.submit(module("(loop (br_if 0 (i32.load (local.get 0)))) (i32.const 35)"),
+                         dataset=[0, 1], limits={"instructions": 1e18, "seconds": 600})
+        said = until(lambda: (now := api("GET", f"jobs/{job}"))["items_done"] == 1 and now)
         self.assertEqual((api.status, said["total_sum"], said["missing_shards"]), (206, 35, [1]))
-        large.api.line.close()
-        self.worker()  # the other stays connected, and says no more
-        self.assertEqual(api.result(job)["total_sum"], 46)
+        self.assertEqual(self.job("cancel", job), "cancelled")
 
     def test_one_of_four_workers_is_killed_in_each_of_a_hundred_jobs(self):
         api, draw = self.serve(), random.Random(1)
@@ -100,35 +97,31 @@ class Jobs(standing.Standing):
         self.server.terminate()
         self.assertEqual(self.server.wait(60), 0)
 
-    def test_a_polling_worker_keeps_its_shard_when_it_reconnects(self):
-        api, puppet = self.serve(), Puppet(self.api.url)
-        job = api.submit(dataset=[7])
-        shard = puppet.claim()
-        puppet.api.line.close()
-        self.assertEqual(puppet.say(busy=job), {"wanted": True})
-        self.assertEqual(puppet.claim()["job"], job)
-        puppet.answer(shard, 1)
-        self.assertEqual(api.result(job)["total_sum"], 1)
+    def test_a_worker_that_polls_is_told_to_upgrade(self):
+        api = self.serve()
+        said = api("POST", "work", {"telemetry": {}})
+        self.assertEqual((api.status, said["error"]), (410, "old_worker"))
+        self.assertRegex(said["message"], "older than release 0.2.0.*\nhint: install")
 
-    def test_a_large_shard_is_valid_long_enough_for_a_slow_line(self):
-        api, puppet = self.serve(), Puppet(self.api.url)
-        submitted = time.time()
-        api.submit(input_hash=api("POST", "content", bytes(16 << 20))["hash"])
-        seconds_at_one_megabit = (16 << 20) * 4 / 3 * 8 / 1e6
-        self.assertGreater(puppet.claim()["expires"] / 1000, submitted + seconds_at_one_megabit)
+    def test_a_liar_is_outvoted_and_kept_out(self):
+        build, api = pathlib.Path(self.starling).parents[1], self.serve()
+        for _ in range(2):
+            self.worker(program=build / "examples/reverse")
+        self.worker("--name=liar", program=build / "tests/integration/serve/unruly")
+        until(lambda: api.metric("workers") == 3)
+        (self.folder / "text").write_text("abc")
+        for _ in range(3):
+            self.assertEqual(self.job("submit", "--task=reverse", "--input=text", "--redundancy=3",
+                                      "--wait"), "cba")
+        self.assertEqual([one["name"] for one in api("GET", "members")["workers"]
+                          if one["state"] == "kept_out"], ["liar"])
 
-    def test_a_liar_is_outvoted_and_a_changed_result_does_not_verify(self):
+    def test_a_changed_result_does_not_verify(self):
         api = self.serve()
         signer = self.says(self.server, r"signs as (\w{64})")[1]
         self.worker("--signer", signer)
         self.worker()
-        liar = Puppet(api.url)
-        for _ in range(3):
-            job = api.submit(dataset=[7], redundancy=3)
-            liar.answer(liar.claim(), 99)
-            self.assertEqual(api.result(job)["total_sum"], 1)
-        self.assertEqual([one["name"] for one in api("GET", "members")["workers"]
-                          if one["state"] == "kept_out"], ["puppet"])
+        job = api.submit(dataset=[7], redundancy=2)
         said = api.result(job)
         check = ("starling", "verify", "-")
         self.assertEqual(self.call(*check, "--signer", signer, given=json.dumps(said, indent=1))
@@ -139,7 +132,8 @@ class Jobs(standing.Standing):
         said["breakdown"][0].update(sum=2, output_base64="AgAAAA==")
         said["total_sum"] = 2
         said["seal"] = standing.signed(
-            "result", liar.key, hash=hashlib.sha256(standing.canonical(said).encode()).hexdigest())
+            "result", ed25519.Ed25519PrivateKey.generate(),
+            hash=hashlib.sha256(standing.canonical(said).encode()).hexdigest())
         self.call(*check, given=json.dumps(said), status=1)
         self.assertIn("a receipt belongs to another output", self.said)
         self.call("starling", "worker", "--server", api.url, "--signer", "0" * 64, status=1)

@@ -1,11 +1,11 @@
-"""A standing swarm for tests and benchmarks: servers, workers, and a worker written by hand."""
+"""A standing swarm for tests and benchmarks: servers and workers."""
 import base64
-import hashlib
 import http.client
 import json
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -13,7 +13,6 @@ import time
 import unittest
 
 from cryptography.hazmat.primitives import serialization
-from cryptography.hazmat.primitives.asymmetric import ed25519
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.append(str(ROOT / "tests/integration"))
@@ -84,30 +83,6 @@ class Api:
         return int(re.search(rf"^starling_{name} (\d+)", self("GET", "/metrics").decode(), re.M)[1])
 
 
-class Puppet:
-    """A worker by docs/protocols/jobs.md, which answers what it is told to."""
-
-    def __init__(self, url, free_mb=1000, name="puppet", **headers):
-        self.api, self.key = Api(url, **headers), ed25519.Ed25519PrivateKey.generate()
-        self.own = {"session": "one", "free_mb": free_mb, "cpu_percent": 0, "name": name}
-        self.say(busy="")
-
-    def say(self, **more):
-        told = signed("telemetry", self.key, time=time.time() * 1000, capabilities=[], **self.own)
-        return self.api("POST", "work", {"telemetry": told, **more})
-
-    def claim(self):
-        return json.loads(until(self.say)["shard"]["statement"])
-
-    def answer(self, shard, total):
-        output = total.to_bytes(4, "little")
-        receipt = signed("receipt", self.key, status="ok",
-                         task_hash=hashlib.sha256(canonical(shard["task"]).encode()).hexdigest(),
-                         output_hash=hashlib.sha256(output).hexdigest(),
-                         **{name: shard[name] for name in ("job", "shard", "first", "items")})
-        self.say(receipt=receipt, output_base64=b64(output))
-
-
 class Standing(unittest.TestCase):
     starling = None
 
@@ -149,6 +124,13 @@ class Standing(unittest.TestCase):
     def worker(self, *words, program="starling"):
         process = self.start(program, "worker", "--server", self.api.url, *words)
         self.says(process, "works for")
+        return process
+
+    def frozen_worker(self):
+        """It is sent shards, and runs none until SIGCONT."""
+        process = self.worker()
+        until(lambda: self.api.metric("workers") == 1)
+        process.send_signal(signal.SIGSTOP)
         return process
 
     def job(self, verb, *words, **more):
