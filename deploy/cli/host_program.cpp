@@ -84,8 +84,9 @@ int host_program(int count, char** words, const training_maker& make) try {
   int status = deploy::exit_success;
   auto& command = deploy::add_node_command(
       app, status, [&](const auto& a) { return deploy::run_embedded_host(a, make); });
-  for (const char* flag : {"--json", "--events", "--background-checkpoints", "--page", "--script",
-                           "--module", "--arguments", "--config", "--ranks", "--replicate"}) {
+  for (const char* flag :
+       {"--json", "--events", "--background-checkpoints", "--page", "--script", "--module",
+        "--arguments", "--config", "--ranks", "--replicate", "--plan"}) {
     command.get_option(flag)->each([flag](const std::string& /*value*/) {
       throw CLI::ValidationError(flag, "only the program `starling` has this flag");
     });

@@ -20,9 +20,9 @@ namespace starling::deploy {
 namespace {
 
 int check_connections(const run_arguments& a) {
-  const auto overrides = collect_overrides(a.overrides);
+  const auto overrides = swarm_overrides(a);
   if (!overrides) return refuse(overrides.error());
-  const auto file = read_swarm_file(a.file, *overrides);
+  const auto file = read_swarm_file(a.file, *overrides, a.defaults());
   if (!file) return refuse(file.error());
   try {
     if (!file->options.program.enabled())
@@ -117,6 +117,11 @@ CLI::App& add_node_command(CLI::App& program, int& status,
       *command, "--smallest-cell", host.smallest_cell,
       "Name no category or class of fewer training rows to the other hosts, nor of fewer than 3", 0,
       1'000'000'000);
+  command
+      ->add_flag("--plan", a->is_plan,
+                 "The file is a federation's signed plan, as `starling site serve` writes it. It "
+                 "gets no conditional defaults, and nothing overrides it")
+      ->excludes("--set", "--seed", "--script", "--module", "--arguments", "--config", "--ranks");
   const auto* check = command->add_flag("--check")->description(
       "Only test the connections to the other hosts, which must be running or checking too");
   command->callback([a, check, &status, run_host = std::move(run_host)] {

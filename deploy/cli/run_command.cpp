@@ -153,8 +153,9 @@ void watch_host_list(const run_arguments& a, const auto& overrides,
                      const std::shared_ptr<list_change>& change, host_flags& host) {
   host.expects_restart = expects_restart;
   if (a.file == "-") return;
-  host.read_swarm = [file = a.file, overrides]() -> std::optional<swarm_options> {
-    auto read = read_swarm_file(file, overrides);
+  host.read_swarm = [file = a.file, overrides,
+                     set = a.defaults()]() -> std::optional<swarm_options> {
+    auto read = read_swarm_file(file, overrides, set);
     if (!read) return std::nullopt;
     adopt_host_mapping(file, read->options);
     return std::move(read->options);
@@ -171,10 +172,9 @@ std::optional<int> run_with_present_list(run_arguments& a,
                                          std::shared_ptr<const run_result>& so_far) {
   const auto change = std::make_shared<list_change>();
   if (a.host) set_log_context("", a.host->name, 0);
-  auto overrides = collect_overrides(a.overrides);
-  if (overrides) overrides = with_script_flags(a.script, a.file, *overrides);
+  const auto overrides = swarm_overrides(a);
   if (!overrides) return refuse(overrides.error());
-  auto file = read_swarm_file(a.file, *overrides);
+  auto file = read_swarm_file(a.file, *overrides, a.defaults());
   if (!file) return refuse(file.error());
   if (a.host) adopt_host_mapping(a.file, file->options);
   if (a.json && a.json != "-") {
@@ -212,7 +212,7 @@ std::optional<int> run_with_present_list(run_arguments& a,
   const auto unwritten = all->write_reputations();
   if (!unwritten.empty()) refuse(unwritten, {run_cause::write_failed});
   if (change->absent && !input.result.succeeded() && !asked_to_end()) {
-    const auto next = read_swarm_file(a.file, *overrides);
+    const auto next = read_swarm_file(a.file, *overrides, a.defaults());
     if (next &&
         std::ranges::count(next->options.hosts.list, a.host->name, &host_options::name) == 0) {
       log_line("this host has been removed from the list of hosts");
@@ -273,6 +273,14 @@ std::optional<int> skip_if_finished(run_arguments& a, swarm_options as_run) {
   log_line("warning: a new run begins: " + earlier.text);
   a.resume.reset();
   return std::nullopt;
+}
+
+messages::result<std::vector<override_value>, config_error> swarm_overrides(
+    const run_arguments& a) {
+  if (a.is_plan) return std::vector<override_value>();
+  auto overrides = collect_overrides(a.overrides);
+  if (!overrides) return overrides;
+  return with_script_flags(a.script, a.file, *std::move(overrides));
 }
 
 int run(const run_arguments& a) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/script_flags.hpp"
 #include "deploy/library/run_wishes.hpp"
@@ -34,7 +35,15 @@ struct run_arguments {
   std::optional<std::string> signing_key{};
   checkpoint_pace checkpoints = checkpoint_pace::blocking;
   script_flags script{};
+  bool is_plan = false;  ///< A site has written `file` from a plan that its steward has seen.
+
+  [[nodiscard]] default_set defaults() const {
+    return is_plan ? default_set::stored : default_set::current;
+  }
 };
+
+/// Of the flags and the environment; none for a plan.
+messages::result<std::vector<override_value>, config_error> swarm_overrides(const run_arguments& a);
 
 /// The flags that running a swarm and running one host of it have in common.
 void add_run_flags(CLI::App& command, run_arguments& into);

@@ -17,20 +17,19 @@ PyMODINIT_FUNC PyInit__native() {
   try {
     import_numpy();
     auto native = object::steal(PyModule_Create(&definition));
-    for (PyMethodDef* functions : {
-           run_functions(), handle_functions(), aggregation_functions(), data_functions(),
-               model_functions(), calls_functions(), jobs_functions(), peer_functions(),
+    for (PyMethodDef* functions : {run_functions(), handle_functions(), aggregation_functions(),
+                                   data_functions(), model_functions(), calls_functions(),
+                                   jobs_functions(), peer_functions(), options_functions(),
 #if STARLING_KNOWLEDGE
-               agent_functions(),
+                                   agent_functions(),
 #endif
 #if STARLING_FEDERATION
-               federation_functions(),
+                                   federation_functions(),
 #endif
 #if STARLING_ONNX
-               program_functions(),
+                                   program_functions(),
 #endif
-               privacy_functions()
-         }) {
+                                   privacy_functions()}) {
       if (PyModule_AddFunctions(native.get(), functions) != 0) throw python_error();
     }
     if (PyModule_AddStringConstant(native.get(), "version", STARLING_VERSION) != 0)

@@ -9,6 +9,7 @@ namespace starling::python {
 
 PyMethodDef* run_functions();
 PyMethodDef* handle_functions();
+PyMethodDef* options_functions();
 PyMethodDef* aggregation_functions();
 PyMethodDef* data_functions();
 PyMethodDef* model_functions();

@@ -1,10 +1,12 @@
 #include "deploy/python/options_driver.hpp"
 
+#include <filesystem>
 #include <stdexcept>
 #include <utility>
 #include <vector>
 
 #include "deploy/config/overrides.hpp"
+#include "deploy/python/module_driver.hpp"
 
 namespace starling::python {
 
@@ -20,11 +22,34 @@ std::vector<deploy::override_value> read_overrides(const std::string& text) {
   return overrides;
 }
 
+/// The swarm file that a site has written for this process. It is set before any run begins.
+std::filesystem::path& plan_file() {
+  static std::filesystem::path file;
+  return file;
+}
+
+object set_plan_file(const object& arguments) {
+  plan_file() = arguments[0].as_text();
+  return {};
+}
+
+default_set defaults_of_file(const std::string& file) {
+  std::error_code missing;
+  return std::filesystem::equivalent(file, plan_file(), missing) ? default_set::stored
+                                                                 : default_set::current;
+}
+
 }  // namespace
 
+PyMethodDef* options_functions() {
+  static PyMethodDef functions[] = {function_entry<set_plan_file>("set_plan_file"), {}};
+  return functions;
+}
+
 deploy::swarm_file read_options(const std::string& text, const std::string& file) {
-  auto read = file.empty() ? deploy::read_swarm_text(text, "", ".")
-                           : deploy::read_swarm_file(file, read_overrides(text));
+  auto read = file.empty()
+                  ? deploy::read_swarm_text(text, "", ".")
+                  : deploy::read_swarm_file(file, read_overrides(text), defaults_of_file(file));
   if (!read) throw deploy::config_exception(read.error(), message_of(read.error()));
   return *std::move(read);
 }

@@ -329,10 +329,10 @@ class hub_actor : public hub_handle::base {
       view.sites
           .emplace_back(queue.offers.contains(entry.peer) ? queue.offers.at(entry.peer)
                                                           : site_offer())
-          .update({{"name", name},
-                   {"peer", entry.peer},
-                   {"connected",
-                    core_.sessions().contains(name) && !queue.is_outdated(entry.peer)}});
+          .update(
+              {{"name", name},
+               {"peer", entry.peer},
+               {"connected", core_.sessions().contains(name) && !queue.is_outdated(entry.peer)}});
     }
     for (const auto& run : queue.runs) {
       if (!run.order.is_active()) continue;

@@ -34,7 +34,8 @@ messages::result<starling::dataset::csv, std::string> table_format(
     }
     all.push_back(*std::move(one));
   }
-  const auto file = read_swarm_text("{}", "", ".", all);
+  // The conditional defaults are a new training's. Here a model or a program chooses the reader.
+  const auto file = read_swarm_text("{}", "", ".", all, default_set::stored);
   if (!file) return messages::failure{to_string(file.error())};
   return std::get<starling::dataset::csv>(file->options.data);
 }

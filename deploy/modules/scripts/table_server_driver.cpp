@@ -23,7 +23,8 @@ table_source source_at_site(const std::filesystem::path& file) {
   const auto text = optimizers::read_whole(file);
   if (!text) throw invalid_swarm("data", text.error());
   const auto given = nlohmann::json::parse(*text);
-  const auto read = read_swarm_text(given.at("settings").dump(), file.string(), "/");
+  const auto read =
+      read_swarm_text(given.at("settings").dump(), file.string(), "/", {}, default_set::stored);
   if (!read) throw invalid_swarm(read.error().key, to_string(read.error()));
   return {std::get<dataset::csv>(read->options.data), given.at("columns")};
 }

@@ -9,7 +9,7 @@ import sys
 import warnings
 from typing import Any, Mapping
 
-from starling import _events
+from starling import _events, _native
 
 
 def _log(message: str) -> None:
@@ -29,6 +29,13 @@ def _report_warnings(descriptor: int) -> None:
     warnings.showwarning = report
 
 
+def plan_file() -> pathlib.Path:
+    """From now on, this file gets none of the defaults that its steward has not seen."""
+    file = pathlib.Path.cwd().parent / "swarm.yaml"
+    _native.set_plan_file(str(file))
+    return file
+
+
 def training_options(task: Mapping[str, Any]) -> dict[str, Any]:
     run = pathlib.Path.cwd().parent
     options = {"host": task["host"], "key": task["key"], "report": str(run / "report"),
@@ -42,8 +49,8 @@ def training_options(task: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _run(task: Mapping[str, Any]) -> None:
-    run = pathlib.Path.cwd().parent
-    code, swarm = run / "files", run / "swarm.yaml"
+    swarm = plan_file()
+    code = swarm.parent / "files"
     as_host, training = {"host": task["host"], "key": task["key"]}, training_options(task)
     if not (code / "pyproject.toml").exists():
         from starling.swarm import Swarm

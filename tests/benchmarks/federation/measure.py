@@ -127,7 +127,6 @@ class Cases(Consortium):
             "flwr", "run", "apps/flower", "own", "--stream", "-c", f"size={size} rounds={rounds}"))
 
     def case_script_rounds(self):
-        """Without an edition, so that it also takes the program of an earlier release."""
         (self.folder / "code.yaml").write_text("data: {name: patients}\n")
         self.found(SITES, isolation="off")
 

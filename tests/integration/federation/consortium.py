@@ -150,6 +150,32 @@ class Consortium(unittest.TestCase):
     def submit(self, *flags, file="swarm.yaml"):
         return self.lab("submit", file, *flags).split()[0]
 
+    def submit_stored(self, *flags, file="swarm.yaml"):
+        """Signs what release 0.5.0 made of a file without an edition: a plan with no defaults."""
+        request = json.loads(self.lab("submit", file, *flags, "--sign-only"))
+        signed, = request["plans"]
+        plan, text = json.loads(signed["statement"]), (self.folder / file).read_text()
+
+        def is_stated(key):
+            section, name = key.split(".", 1)
+            return (key in ("script.file", "data.where")
+                    or any(flag.startswith(f"--set={key}=") for flag in flags)
+                    or re.search(rf'(^|"){section}"?:(\n +.*)*[^}}\n]*\b{name}"?:', text, re.M))
+
+        plan["settings"] = {key: one for key, one in plan["settings"].items() if is_stated(key)}
+        signed["statement"] = json.dumps(plan)
+        seed = (self.folder / "lab/member.key").read_text().split("\nsigning ")[1].split()[0]
+        (self.folder / "lab.der").write_bytes(
+            bytes.fromhex("302e020100300506032b657004220420" + seed))
+        (self.folder / "statement").write_text(signed["statement"])
+        self.run_program("openssl", "pkeyutl", "-sign", "-rawin", "-keyform", "DER", "-inkey",
+                         "lab.der", "-in", "statement", "-out", "signature")
+        signed["signature"] = (self.folder / "signature").read_bytes().hex()
+        return self.http("runs", request, token=self.lab("token"))["runs"][0][:12]
+
+    def settings(self, run):
+        return json.loads(self.state(run)["plan"]["statement"])["settings"]
+
     def state(self, run):
         return self.http(f"runs/{run}")
 

@@ -111,7 +111,7 @@ class Experiments(consortium.Consortium):
 
     def test_a_run_continues_and_a_comparison_names_changed_data(self):
         self.found()
-        first = self.submit("--set=swarm.edition=1", "--set=rounds.max=3", "--tag=base")
+        first = self.submit_stored("--set=rounds.max=3", "--tag=base")
         before = self.details(first)
         longer = self.details(self.lab("extend", first, "--rounds=3").strip())
         self.assertLess(longer["figures"]["loss"], before["figures"]["loss"])

@@ -65,7 +65,7 @@ class Tables(consortium.Consortium):
 
 class SplitByPosition(Tables):
     def train(self, *flags):
-        self.verified(run := self.submit("--set=swarm.edition=1", *flags))
+        self.verified(run := self.submit_stored(*flags))
         return run
 
     def test_random_labels_score_as_chance_or_are_labelled(self):
@@ -118,7 +118,7 @@ class SplitByPosition(Tables):
         self.assertEqual((figures["examples"], labelled), (held_out + young, []))
         self.assertIn("north: data.where selects other rows than in the model's training", notes)
         self.assertIn("data.where selects other rows", self.result(
-            self.submit("--set=swarm.edition=1", f"--start-from={run}"))[1])
+            self.submit_stored(f"--start-from={run}"))[1])
 
     def test_a_new_category_is_named_with_its_site_and_column(self):
         self.deal(patients, 200)

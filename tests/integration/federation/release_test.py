@@ -1,18 +1,19 @@
 #!/usr/bin/env python3
-"""What leaves a site, and members of release 0.3.0. Usage: release_test.py STARLING"""
+"""What leaves a site, and members of earlier releases. Usage: release_test.py STARLING"""
 import json
 import lzma
 import os
 import pathlib
-import re
-import unittest
 
 import consortium
 from consortium import FORMULA, ROOT, THREE, until
 
 DATA = ROOT / "examples/hospitals/data"
 SHARED = pathlib.Path(os.environ.get("STARLING_TEST_DATA", ROOT / "../shared/data")).parent
-RELEASED = SHARED / "compat/b99196c3/starling.xz"
+RELEASED = {"0.3.0": SHARED / "compat/b99196c3/starling.xz",
+            "0.4.0": SHARED / "compat/9fc7fca9/starling.xz",
+            "0.5.0": SHARED / "compat/d02e95c8/starling.xz"}
+OUTDATED = "runs a release before 0.5.0; upgrade it"
 
 
 class Release(consortium.Consortium):
@@ -81,16 +82,24 @@ class Release(consortium.Consortium):
         self.assertIn("permitted subtree violation", self.run_program(
             "openssl", "verify", "-CAfile", "hub/ca.pem", "mail.pem", status=2))
 
-    def unpack_released(self):
-        released = self.folder / "released"
-        released.write_bytes(lzma.decompress(RELEASED.read_bytes()))
-        released.chmod(0o700)
-        return released
+    def released(self, version):
+        if not RELEASED[version].exists():
+            self.skipTest("the released program is not beside the test data")
+        program = self.folder / version
+        program.write_bytes(lzma.decompress(RELEASED[version].read_bytes()))
+        program.chmod(0o700)
+        return program
 
-    @unittest.skipUnless(RELEASED.exists(), "the released program is not beside the test data")
+    def upgrade(self, *names):
+        for name in names:
+            self.kill(name)
+            del self.programs[name]
+            self.serve(name)
+
     def test_upgraded_sites_resume_a_run_with_its_rare_category(self):
         sites = {"north": "Fabry", "south": "fabry"}
-        self.programs = dict.fromkeys(sites, self.unpack_released())
+        self.starling = self.released("0.3.0")
+        self.programs = dict.fromkeys(["hub", *sites], self.starling)
         self.found(list(sites))
         for name, rare in sites.items():
             kinds = ["kind"] + [rare] * 8 + ["asthma", "gout"] * 200
@@ -99,11 +108,10 @@ class Release(consortium.Consortium):
         self.reaches(run, 2)
         self.lab("stop", run)
         self.ends(run, "stopped")
-        self.programs = {}
+        self.starling = consortium.Consortium.starling
         for name in sites:
             until(lambda: list(self.folder.glob(f"{name}/runs/{run}*/checkpoint")))
-            self.kill(name)
-            self.serve(name)
+        self.upgrade("hub", *sites)
         self.lab("resume", run)
         for one, is_named in (run, True), (self.submit(), False):
             self.verified(one)
@@ -111,8 +119,8 @@ class Release(consortium.Consortium):
             self.assertEqual(b"fabry" in model.lower(), is_named)
 
     def with_released(self, *old):
-        """The members in `old` run release 0.3.0."""
-        released, current = self.unpack_released(), self.starling
+        """The members in `old` run release 0.5.0."""
+        released, current = self.released("0.5.0"), self.starling
         self.programs = dict.fromkeys(old, released)
         self.found()
         run = self.submit("--set=rounds.max=300", "--set=strategy.local_steps=300")
@@ -123,9 +131,6 @@ class Release(consortium.Consortium):
         self.kill("south")
         self.serve("south")
         for self.starling in current, released:
-            if self.starling == released:  # it has no editions
-                file = self.folder / "private.yaml"
-                file.write_text(file.read_text().replace("swarm: {edition: 2}\n", ""))
             self.assertEqual(self.verified(run)["result_signers"], list(THREE))
             self.assertNotIn("another model", self.said)
             (self.folder / run).rename(self.folder / f"by-{self.starling.name}")
@@ -135,26 +140,50 @@ class Release(consortium.Consortium):
         self.assertNotRegex("".join(log.read_text() for log in self.folder.glob("*.log")),
                             "message of .* is rejected")
 
-    @unittest.skipUnless(RELEASED.exists(), "the released program is not beside the test data")
-    def test_an_old_site_works_with_a_new_hub(self):
+    def test_a_site_of_the_last_release_works_with_a_new_hub(self):
         self.with_released("north", "west")
-        self.starling = consortium.Consortium.starling
-        self.project("heart", "lab")
-        self.assertIn("north or the hub runs release 0.3.0", self.lab(
-            "submit", "swarm.yaml", "--project=heart", "--sites=north,south", status=2))
-        self.assertIn("the first site, north, or the hub runs release 0.3.0", self.call(
-            "program", "run", *FORMULA, "--sit-out", "--data=patients", "--as=lab", status=2))
-        run = self.submit("--tag=mixed")
-        self.ends(run)
-        notes = str(self.verified(self.submit(file=run))["notes"])
-        self.assertIn("leave out north, west: a site of release 0.3.0 sends no counts", notes)
-        self.assertEqual(re.findall(r"(\w+): its release scores all rows", notes),
-                         ["north", "west"])
-        self.lab("delete", run)
 
-    @unittest.skipUnless(RELEASED.exists(), "the released program is not beside the test data")
-    def test_a_new_site_works_with_an_old_hub(self):
+    def test_a_new_site_works_with_a_hub_of_the_last_release(self):
         self.with_released("hub", "west")
+
+    def test_sites_of_both_releases_agree_on_secure_sums_and_scripts(self):
+        self.programs = {"north": self.released("0.5.0")}
+        self.found()
+        statistics = ("--set=model.kind=network", "--set=model.stack=[dense 8,batch_norm,dense auto]")
+        for submit in self.submit, self.submit_stored:
+            masked = submit("--set=secure_aggregation.enabled=true", *statistics)
+            self.assertEqual(self.verified(masked)["result_signers"], list(THREE))
+            self.assertEqual("secure_aggregation.wide_statistics" in self.settings(masked),
+                             submit == self.submit)
+        for code in "--script=script.py", "--code=client":
+            self.approve(new := self.submit(code, file="code.yaml"), *THREE)
+            for run in new, self.submit_stored(code, file="code.yaml"):
+                self.assertEqual(self.verified(run)["result_signers"], list(THREE))
+
+    def test_a_hub_rejects_an_earlier_site_by_name(self):
+        self.programs = {"west": self.released("0.4.0")}
+        self.found()
+        self.logged("hub", f"west {OUTDATED}")
+        run = self.submit()
+        until(lambda: self.state(run)["reason"].startswith(f"west: {OUTDATED}"))
+        self.assertEqual([site["connected"] for site in self.http("sites")["sites"]],
+                         [True, True, False])
+        self.upgrade("west")
+        self.verified(run)
+
+    def test_a_site_and_a_researcher_reject_an_earlier_hub_by_name(self):
+        self.starling = self.released("0.4.0")
+        self.programs = dict.fromkeys(["hub", "north", "south"], self.starling)
+        self.found(["north", "south"])
+        self.upgrade("south")
+        self.logged("south", f"the hub at .* {OUTDATED}")
+        run = self.submit()
+        self.starling = consortium.Consortium.starling
+        self.assertIn(f"north or the hub {OUTDATED}", self.lab("submit", "swarm.yaml", status=2))
+        self.assertEqual((self.state(run)["state"], self.record("south", "approval")),
+                         ("waiting", []))
+        self.upgrade("hub", "north")
+        self.verified(run)
 
 
 if __name__ == "__main__":

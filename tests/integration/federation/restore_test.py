@@ -113,9 +113,9 @@ class Restore(consortium.Consortium):
         for name in "north", "south":
             (self.folder / name / "own.csv").write_text(header + random_labels(name, 200))
             self.configure(name, {"path": "own.csv", "factors": {}})
-        run = self.submit("--set=model.layers=[auto,128,auto]", "--set=rounds.max=900",
-                          "--set=strategy.local_steps=100", "--set=strategy.learning_rate=0.05",
-                          "--set=checkpoint.every=1", "--set=swarm.edition=1")
+        run = self.submit_stored("--set=model.layers=[auto,128,auto]", "--set=rounds.max=900",
+                                 "--set=strategy.local_steps=100", "--set=checkpoint.every=1",
+                                 "--set=strategy.learning_rate=0.05")
         self.reaches(run, 200)
         self.kill("south")
         self.assertEqual(self.state(run)["state"], "running")

@@ -49,7 +49,7 @@ class Host(Channel):
 
     def __init__(self, connection: socket.socket, task: Mapping[str, Any]) -> None:
         super().__init__(connection)
-        self._task, self._file = task, os.path.abspath("../swarm.yaml")
+        self._task, self._file = task, str(_site_run.plan_file())
         self._steps = ["network_open"] if task["kind"] == "flower" else ["exchange_start", "run"]
         self.has_run = False
 

@@ -172,10 +172,15 @@ void choose_sites(const submission& what, const json& known, const roster& membe
   plan.roster_version = members.version;
 }
 
-/// Gives the plan its edition's values, as far as its sites and its starting model allow.
-void resolve_edition_for(bool may_be_typed, run_plan& plan) {
+/// A private model has the declared columns in place of a schema.
+bool has_typed_model(const run_plan& trained) {
+  return trained.settings.contains("data.reader") && !options_of(trained).privacy.enabled();
+}
+
+/// Gives the plan today's defaults, as far as its starting model allows.
+void add_defaults_for(bool may_be_typed, run_plan& plan) {
   const auto stated = plan.settings;
-  resolve_edition(plan);
+  add_defaults(plan);
   if (may_be_typed || stated.contains("data.reader") || !plan.settings.contains("data.reader"))
     return;
   // Without validation rows, patience would let the test rows choose the model.
@@ -283,7 +288,7 @@ json researcher::sign(const submission& what) {
   const bool starts_untyped =
       !what.start_from.empty() &&
       !(names_run(what.start_from)
-            ? inspect(what.start_from).plan.settings.contains("data.reader")
+            ? has_typed_model(inspect(what.start_from).plan)
             : notes_of_model(start_model_in(what.start_from)).contains(optimizers::schema_key));
   std::set<std::string> seen;
   auto plans = json::array();
@@ -292,16 +297,15 @@ json researcher::sign(const submission& what) {
     for (const auto& value : overrides_of(varied, values)) add_setting(plan, value);
     if (!varied.empty()) plan.label += ' ' + in_words(varied, values);
     choose_sites(what, known.at("sites"), members, plan);
-    resolve_edition_for(!starts_untyped, plan);
+    if (what.repeats.empty()) add_defaults_for(!starts_untyped, plan);
     if (!seen.insert(as_text(plan)).second) plan.nonce = fresh_id();  // a value is given twice
     plans.push_back(signed_json("plan 1", plan, *self_.key));
     const auto signed_plan = run_plan::read(plans.back());
     check_plan(signed_plan);
     if (plan.kind == run_kind::statistics) {
-      review_masks(signed_plan,
-                   local.empty()
-                       ? hub_.content(plan.files.begin()->first, plan.files.begin()->second)
-                       : read_file(local.begin()->first));
+      review_masks(signed_plan, local.empty() ? hub_.content(plan.files.begin()->first,
+                                                             plan.files.begin()->second)
+                                              : read_file(local.begin()->first));
     }
   }
   hub_.upload({}, local);

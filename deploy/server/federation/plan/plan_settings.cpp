@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "deploy/config/key.hpp"
-#include "deploy/config/retired_keys.hpp"
 #include "deploy/server/federation/plan/table_settings.hpp"
 #include "messages/text/printable.hpp"
 #include "optimizers/datasets/columns/cohort.hpp"
@@ -34,6 +33,32 @@ void require_submittable(const std::string& path, const std::string& place) {
                                                        : ""));
 }
 
+swarm_options read_settings(const json& settings, default_set set) {
+  auto file = read_swarm_text(actors::as_text(settings), "the plan", "/", {}, set);
+  if (file) return std::move(file->options);
+  const auto& error = file.error();
+  throw std::invalid_argument(
+      messages::printable(error.key + ": " + error.message +
+                          (error.accepted.empty() ? "" : " (accepted: " + error.accepted + ')')));
+}
+
+/// Only a file that states every key may have edition 1, and a plan cannot state the sites' keys.
+void check_retired_key(const std::string& path, const node& value, const std::string& place) {
+  require(options_in({{path, json_of(value)}}).defaults.named_edition != 1,
+          place + path +
+              ": the defaults of edition 1 are gone\nhint: delete the edition to get today's "
+              "defaults; `starling federation repeat` runs an earlier plan with its own values");
+}
+
+/// As in a swarm file, the keys of a replaced kind are dropped.
+void drop_keys_of_other_kinds(run_plan& plan, const std::string& chooser, const std::string& kind) {
+  for (const auto& other : keys()) {
+    if (other.chooser == chooser && other.path != chooser &&
+        std::ranges::count(other.defaults, kind, &key::kind_default::kind) == 0)
+      plan.settings.erase(other.path);
+  }
+}
+
 void set_in_plan(run_plan& plan, const std::string& path, const node& value,
                  const std::string& place) {
   if (path == "data.name" || path == "swarm.name") {
@@ -46,7 +71,9 @@ void set_in_plan(run_plan& plan, const std::string& path, const node& value,
     for (const auto& one : value.children) add_config(plan, one.text);
     return;
   }
-  if (path != edition_path) require_submittable(path, place);  // see `resolve_edition`
+  if (const key* known = find_key(path); known != nullptr && known->is_retired)
+    return check_retired_key(path, value, place);
+  require_submittable(path, place);
   plan.settings[path] = json_of(value);
 }
 
@@ -107,22 +134,11 @@ void add_setting(run_plan& plan, const override_value& value) {
   const auto parsed = parse_document(value.value, value.origin);
   if (!parsed) throw std::invalid_argument(to_string(parsed.error()));
   set_in_plan(plan, value.key, *parsed, "");
-  for (const auto& other : keys()) {  // as in a swarm file, the keys of a replaced kind are dropped
-    if (other.chooser == value.key && other.path != value.key &&
-        std::ranges::count(other.defaults, parsed->text, &key::kind_default::kind) == 0)
-      plan.settings.erase(other.path);
-  }
+  drop_keys_of_other_kinds(plan, value.key, parsed->text);
 }
 
 swarm_options options_in(const json& settings) {
-  auto file =
-      read_swarm_text(actors::as_text(settings), "the plan", "/", {},
-                      settings.contains(edition_path) ? default_set::current : default_set::stored);
-  if (file) return std::move(file->options);
-  const auto& error = file.error();
-  throw std::invalid_argument(
-      messages::printable(error.key + ": " + error.message +
-                          (error.accepted.empty() ? "" : " (accepted: " + error.accepted + ')')));
+  return read_settings(settings, default_set::stored);
 }
 
 json swarm_settings(const run_plan& plan, const names& sites) {
@@ -157,19 +173,6 @@ json swarm_settings(const run_plan& plan, const names& sites) {
   return all;
 }
 
-void resolve_edition(run_plan& plan) {
-  if (!plan.settings.contains(edition_path)) return;
-  auto settings = plan.trains_in_swarm() ? swarm_settings(plan, plan.sites)
-                                         : json{{edition_path, plan.settings.at(edition_path)}};
-  settings.erase("swarm.name");  // a plan has no id until it is signed
-  const auto options = options_in(settings);
-  plan.settings.erase(edition_path);
-  for (const auto& one : options.defaults.applied) {
-    if (find_key(one.key)->is_set_by(set_by::plan))
-      add_setting(plan, {one.key, one.value, edition_path});
-  }
-}
-
 namespace {
 
 bool applies_to(const run_plan& plan, const std::string& path) {
@@ -196,6 +199,19 @@ bool applies_to(const run_plan& plan, const std::string& path) {
 
 }  // namespace
 
+void add_defaults(run_plan& plan) {
+  if (!plan.trains_in_swarm()) return;
+  auto settings = swarm_settings(plan, plan.sites);
+  settings.erase("swarm.name");  // a plan has no id until it is signed
+  const auto options = read_settings(settings, default_set::current);
+  // Retired keys are among these: sites of release 0.5.0 obey them, and all hosts compare some.
+  for (const auto& one : options.defaults.applied) {
+    if (!find_key(one.key)->is_set_by(set_by::plan) || !applies_to(plan, one.key)) continue;
+    plan.settings[one.key] = json_of(parse_document(one.value, one.key).value());
+    drop_keys_of_other_kinds(plan, one.key, one.value);
+  }
+}
+
 swarm_options options_of(const run_plan& plan) {
   for (const auto& setting : plan.settings.items()) {
     const auto& path = setting.key();
@@ -205,7 +221,8 @@ swarm_options options_of(const run_plan& plan) {
     require(plan.has_code() || path != "strategy.personal",
             path + ": in a federation, only Python code can have personal layers");
     require(path != "data.reader" || setting.value() == "3",
-            "data.reader: a plan can ask only for 3; the sites choose among the earlier readers");
+            "data.reader: a plan can ask only for 3; the earlier readers only continue what was "
+            "stored");
     require(applies_to(plan, path),
             path + ": it does not apply to a run of the kind " + to_string(plan.kind));
   }

@@ -18,12 +18,13 @@ void add_config(run_plan& plan, const std::string& setting);
 /// The swarm file of these sites, by dotted keys. Each site adds its addresses and paths.
 json swarm_settings(const run_plan& plan, const names& sites);
 
-/// Replaces `swarm.edition` by those of its values that a plan may set, once the sites are chosen.
-/// Sites accept no edition, so their policies and stewards see every value.
-void resolve_edition(run_plan& plan);
+/// Writes into a new plan those of today's defaults that a plan may set, once the sites are chosen.
+/// Sites add none, so their policies and stewards see every value.
+void add_defaults(run_plan& plan);
 
 /// Checks all keys and values.
 swarm_options options_of(const run_plan& plan);
+/// Without the conditional defaults, which a steward has not seen.
 swarm_options options_in(const json& settings);
 
 }  // namespace starling::deploy::federation

@@ -204,6 +204,7 @@ names host_words(const run_task& task) {
   names words{actors::this_program(),
               "node",
               "../swarm.yaml",
+              "--plan",
               "--as",
               task.self.name,
               "--key",
