@@ -208,7 +208,7 @@ std::optional<int> run_with_present_list(run_arguments& a,
                                             : to_string(error_at(*file, e.key(), e.what())),
                   e.origin);
   }
-  const auto& input = train(a, file->options, *all, others.get());
+  const auto& input = train(a, all->options(), *all, others.get());
   const auto unwritten = all->write_reputations();
   if (!unwritten.empty()) refuse(unwritten, {run_cause::write_failed});
   if (change->absent && !input.result.succeeded() && !asked_to_end()) {
