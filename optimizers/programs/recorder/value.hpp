@@ -10,7 +10,7 @@ namespace starling::programs {
 
 class graph;
 
-/// The caller's line, as a default argument. clang 14 has no std::source_location.
+/// The caller's line, as a default argument. Unlike std::source_location, it can name Python's.
 struct source_line {
   const char* file;
   int line;

@@ -10,7 +10,7 @@ import starling
 import torch
 from members import SOURCE, client_with, mesh, run_hosts
 from old_checkpoints import remove_client_states
-from starling._members import tensor_file
+from starling._members import state_tree, tensor_file
 from starling._members.tensors import to_state_dict
 from starling.pytorch import Member, loader
 from torch import nn
@@ -184,6 +184,16 @@ def test_a_resumed_run_ends_with_the_same_bits(tmp_path, scheduler, dropout, thr
     # A constant float64 buffer travels as float32, and this process has drawn another.
     assert torch.allclose(resumed.pop("1.constant"), whole.pop("1.constant"), rtol=1e-5)
     assert_same_state(resumed, whole)
+
+
+def test_a_state_with_one_hash_of_all_frozen_parameters_is_still_compared():
+    first = member(0, lambda: Mixed(2 << 20))
+    saved = state_tree.decode(first.save_state())
+    del saved["frozen_hashes"]
+    earlier = state_tree.encode({**saved, "frozen_hash": first._module_state().frozen_hash()})
+    member(0, lambda: Mixed(2 << 20)).load_state(earlier)
+    with pytest.raises(ValueError, match="other frozen parameters"):
+        member(1, lambda: Mixed(2 << 20)).load_state(earlier)
 
 
 def test_a_saved_state_that_does_not_fit_is_rejected():
