@@ -63,8 +63,7 @@ endif()
 include(StarlingOptional)
 
 if(STARLING_SHELLS)  # a correction of CAF, where the applications of the library find it first
-  configure_file(cmake/init_fun_factory.hpp include/starling/caf/detail/init_fun_factory.hpp
-    COPYONLY)
+  configure_file(cmake/init_fun_factory.hpp include/caf/detail/init_fun_factory.hpp COPYONLY)
 endif()
 
 add_subdirectory(messages)

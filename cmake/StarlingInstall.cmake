@@ -40,6 +40,8 @@ install(TARGETS starling_public ${starling_parts} EXPORT StarlingTargets
 set(starling_package ${CMAKE_INSTALL_LIBDIR}/cmake/Starling)
 install(EXPORT StarlingTargets NAMESPACE Starling:: DESTINATION ${starling_package})
 if(TARGET starling_core)
+  install(FILES ${CMAKE_CURRENT_LIST_DIR}/init_fun_factory.hpp
+    DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/starling/caf/detail)
   install(TARGETS starling_core EXPORT StarlingCoreTargets
     ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
   install(EXPORT StarlingCoreTargets NAMESPACE Starling:: DESTINATION ${starling_package})
@@ -69,6 +71,7 @@ install(FILES
   ${PROJECT_BINARY_DIR}/StarlingConfig.cmake
   ${PROJECT_BINARY_DIR}/StarlingConfigVersion.cmake
   ${CMAKE_CURRENT_LIST_DIR}/FindCAF.cmake
+  ${CMAKE_CURRENT_LIST_DIR}/StarlingCompiler.cmake
   DESTINATION ${starling_package})
 
 # Programs to begin with. They are no documents, which small systems leave out when they install.

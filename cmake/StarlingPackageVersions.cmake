@@ -10,7 +10,7 @@ endif()
 set(series_libssl-dev "^[0-9]+\\.[0-9]+")
 set(series_libexpat1-dev "^[0-9]+")
 
-set(depends g++ pkg-config)
+set(depends binutils libc6-dev pkg-config)  # and GCC 16, which Debian does not have
 foreach(package IN LISTS CPACK_STARLING_LIBRARIES)
   execute_process(COMMAND dpkg-query --show "--showformat=\${Version}\n" ${package}
     OUTPUT_VARIABLE version COMMAND_ERROR_IS_FATAL ANY)

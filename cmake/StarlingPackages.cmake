@@ -1,6 +1,6 @@
 # Packages of what is installed: `deploy/package.sh`, or `cpack` in the build folder. For Debian
-# there are two, the program and what one builds with, and more with -DSTARLING_PYTHON=ON and
-# -DSTARLING_TORCH=ON; the archive has them all, and the shared libraries of the program.
+# there are two, the program and what one builds with, and a third with -DSTARLING_TORCH=ON; the
+# archive has them all, and the shared libraries of the program.
 if(NOT STARLING_INSTALL OR NOT TARGET starling)
   return()
 endif()
@@ -12,22 +12,22 @@ set(CPACK_PACKAGE_CONTACT "The Starling authors")
 set(CPACK_PACKAGE_DIRECTORY ${PROJECT_BINARY_DIR}/packages)
 set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 set(CPACK_SYSTEM_NAME ${CMAKE_SYSTEM_NAME}-${CMAKE_SYSTEM_PROCESSOR})
-# Only what Debian 12's compiler builds runs with glibc 2.35 and GCC 12's C++ library. Any other
-# archive is named for its system.
+# Only what is built on Debian 12 runs with glibc 2.35, and only if the compiler's C++ library does.
+# Any other archive is named for its system.
 cmake_host_system_information(RESULT system QUERY DISTRIB_ID DISTRIB_VERSION_ID)
 string(REGEX REPLACE "[^a-z0-9.]" "" system "${system}")
 set(CPACK_STARLING_ARCHIVE portable-archive)
-if(system MATCHES "^debian" AND NOT CMAKE_CXX_COMPILER MATCHES "^(/usr)?/(bin|lib)/")
-  set(CPACK_STARLING_OTHER_COMPILER ${CMAKE_CXX_COMPILER})
-endif()
-if(NOT system STREQUAL debian12 OR CPACK_STARLING_OTHER_COMPILER)
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so
+  OUTPUT_VARIABLE library OUTPUT_STRIP_TRAILING_WHITESPACE)
+execute_process(COMMAND ${CMAKE_READELF} --version-info ${library}
+  OUTPUT_VARIABLE versions ERROR_QUIET)
+if(NOT system STREQUAL debian12 OR versions MATCHES "GLIBC_2\\.(3[6-9]|[4-9][0-9])")
   set(CPACK_STARLING_ARCHIVE archive)
   string(APPEND CPACK_SYSTEM_NAME -${system})
 endif()
 set(CPACK_STRIP_FILES ON)
 set(CPACK_COMPONENTS_ALL program development)
-set(CPACK_STARLING_OPTIMISED ${STARLING_OPTIMISED})
-if(NOT STARLING_OPTIMISED OR CPACK_STARLING_OTHER_COMPILER)
+if(NOT STARLING_OPTIMISED)
   set(CPACK_INSTALL_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/StarlingNoPackages.cmake)
 endif()
 set(CPACK_PROJECT_CONFIG_FILE ${CMAKE_CURRENT_LIST_DIR}/StarlingPackageVersions.cmake)
@@ -67,17 +67,6 @@ endif()
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_CONTROL_EXTRA
   ${CMAKE_CURRENT_LIST_DIR}/debian/postinst ${CMAKE_CURRENT_LIST_DIR}/debian/prerm)
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "The library, its headers and its CMake package.")
-if(TARGET starling_python)
-  list(APPEND CPACK_COMPONENTS_ALL python)
-  set(CPACK_DEBIAN_PYTHON_PACKAGE_NAME python3-starling)
-  set(CPACK_DEBIAN_PYTHON_PACKAGE_SECTION python)
-  set(CPACK_DEBIAN_PYTHON_PACKAGE_SHLIBDEPS ON)
-  set(CPACK_DEBIAN_PYTHON_PACKAGE_DEPENDS "python3 (>= 3.10), python3-numpy (>= 1:1.24)")
-  set(CPACK_DEBIAN_PYTHON_PACKAGE_SUGGESTS
-    "starling, python3-torch, python3-pandas, python3-sklearn")
-  set(CPACK_DEBIAN_PYTHON_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_LIST_DIR}/debian/python/prerm)
-  set(CPACK_COMPONENT_PYTHON_DESCRIPTION "The Python package: nodes in Python and PyTorch.")
-endif()
 if(TARGET starling_torch)
   list(APPEND CPACK_COMPONENTS_ALL torch)
   set(CPACK_DEBIAN_TORCH_PACKAGE_NAME starling-torch)

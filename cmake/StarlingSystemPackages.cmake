@@ -9,6 +9,11 @@ function(starling_packages result command)
   set(${result} "${output}" PARENT_SCOPE)
 endfunction()
 
+starling_packages(compiler "missing_toolchain c++")
+if(compiler AND NOT CMAKE_CXX_COMPILER)
+  message(FATAL_ERROR "Starling needs ${compiler}. A wheel needs no compiler.")
+endif()
+
 starling_packages(needed [[echo ${packages_compiler[*]} ${packages_libraries[*]}]])
 starling_packages(wanted
   [[echo ${packages_compiler[*]} ${packages_libraries[*]} ${packages_optional[*]}]])

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Which Debian packages are inside the program and the library, as CycloneDX 1.5.
+"""Which Debian packages and which GCC are inside the program and the library, as CycloneDX 1.5.
 
 Usage: bill_of_materials.py NAME VERSION BUILD_FOLDER >FILE
 Read off the build: whose headers and sources were compiled in, by what Ninja noted for each object,
@@ -13,7 +13,7 @@ import sys
 import urllib.parse
 from pathlib import Path
 
-from third_party import packages_compiled_in, packages_of, run, shared_libraries
+from third_party import packages_compiled_in, packages_of, run, runtime_version, shared_libraries
 
 
 def licences(package: str) -> list[str]:
@@ -50,6 +50,11 @@ def main() -> None:
     linked = packages_of(shared_libraries(build / "bin" / name).values())
     parts = [component(package, "compiled in") for package in sorted(compiled_in)]
     parts += [component(package, "linked with") for package in sorted(linked)]
+    gcc = runtime_version(build)
+    parts.append({"type": "library", "bom-ref": f"pkg:generic/gcc@{gcc}", "name": "gcc-runtime",
+                  "version": gcc, "purl": f"pkg:generic/gcc@{gcc}",
+                  "description": "libstdc++ and libgcc_s",
+                  "licenses": [{"expression": "GPL-3.0-or-later WITH GCC-exception-3.1"}]})
     vendor = Path(__file__).resolve().parents[1] / "deploy/javascript/vendor/update.sh"
     if (build / "javascript").is_dir():
         for library, release in re.findall(r"@(noble/\w+)@([\d.]+)", vendor.read_text("utf-8")):

@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Completes the files that cpack has staged, before it packs them.
 
-Usage: bundle.py licences BUILD DOCUMENTATION_DIRECTORY
+Usage: bundle.py package BUILD DOCUMENTATION_DIRECTORY
        bundle.py archive|portable-archive BUILD PREFIX
-licences          adds the licences of the code that is compiled into the binaries
-archive           also copies the program's shared libraries to PREFIX/lib/starling
-portable-archive  also fails if the result needs more than glibc 2.35 and GCC 12's C++ library
+package           adds the licences of the code that is compiled into the binaries, and to the
+                  package of the program the compiler's run-time libraries, in lib/starling
+archive           also copies the program's other shared libraries there
+portable-archive  also fails if the result needs more than glibc 2.35
 """
 from __future__ import annotations
 
@@ -15,11 +16,12 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
-from third_party import (SYSTEM_LIBRARY, add_licences, libraries_to_bundle, link_expat,
-                         loaded_libraries, owner_of, packages_compiled_in, run)
+from third_party import (RUNTIME, SYSTEM_LIBRARY, add_licences, add_runtime_licence, copy_runtime,
+                         libraries_to_bundle, link_expat, loaded_libraries, owner_of,
+                         packages_compiled_in, run, runtime_version)
 
 #: The newest symbol versions of these libraries that a portable archive may need.
-BASELINE = {"GLIBC": "2.35", "GLIBCXX": "3.4.30", "CXXABI": "1.3.13", "GCC": "12.0.0"}
+BASELINE = {"GLIBC": "2.35"}
 
 
 def exceeds_baseline(symbol_version: str) -> bool:
@@ -55,20 +57,30 @@ def copy_libraries(libraries: dict[str, Path], folder: Path, portable: bool) -> 
         copy.chmod(0o644)
 
 
-def point_to_libraries(program: Path, folder: Path) -> None:
+def add_runtime(build: Path, prefix: Path) -> None:
+    """Gives the program in `prefix` the compiler's libraries, and makes it look for them."""
+    (prefix / "lib/starling").mkdir(parents=True, exist_ok=True)
+    for soname in RUNTIME:
+        copy_runtime(build, soname, prefix / "lib/starling" / soname)
+    add_runtime_licence(build, prefix / "share/doc/starling/third-party")
     # DT_RPATH, unlike DT_RUNPATH, also applies to what the libraries need. Unlike LD_LIBRARY_PATH,
     # it is not inherited by the programs that this one starts.
-    run("patchelf", "--force-rpath", "--set-rpath", "$ORIGIN/../lib/starling", program)
+    run("patchelf", "--force-rpath", "--set-rpath", "$ORIGIN/../lib/starling",
+        prefix / "bin/starling")
+
+
+def check_complete(program: Path, folder: Path) -> None:
     for soname, path in loaded_libraries(program).items():
         if path.parent != folder and not SYSTEM_LIBRARY.match(soname):
             raise SystemExit(f"{program}: loads {soname} from {path}, outside the archive")
 
 
-def write_contents(owners: dict[str, str], path: Path) -> None:
+def write_contents(build: Path, owners: dict[str, str], path: Path) -> None:
     """Lists where each library is from, which also identifies its source code."""
     fields = "--showformat=${Package}\t${Version}\t${source:Package}"
     rows = [f"{soname}\t{run('dpkg-query', '--show', fields, package)}\n"
             for soname, package in owners.items()]
+    rows += [f"{soname}\tgcc-runtime\t{runtime_version(build)}\tgcc\n" for soname in RUNTIME]
     path.write_text("".join(["library\tpackage\tversion\tsource package\n", *rows]),
                     encoding="utf-8")
 
@@ -79,20 +91,23 @@ def complete_archive(build: Path, prefix: Path, portable: bool) -> None:
     libraries = libraries_to_bundle(build / "bin/starling")
     owners = {soname: owner_of(path) for soname, path in libraries.items()}
     copy_libraries(libraries, folder, portable)
-    point_to_libraries(program, folder)
+    add_runtime(build, prefix)
+    check_complete(program, folder)
     if portable:
-        check_baseline([program, *(folder / soname for soname in libraries)])
+        check_baseline([program, *(folder / soname for soname in (*libraries, *RUNTIME))])
     licences = prefix / "share/doc/starling/third-party"
     add_licences(packages_compiled_in(build) | set(owners.values()), licences)
-    write_contents(owners, licences / "libraries.tsv")
+    write_contents(build, owners, licences / "libraries.tsv")
 
 
 def main() -> None:
-    if len(sys.argv) != 4 or sys.argv[1] not in ("licences", "archive", "portable-archive"):
+    if len(sys.argv) != 4 or sys.argv[1] not in ("package", "archive", "portable-archive"):
         raise SystemExit(__doc__)
     build, target = Path(sys.argv[2]).resolve(), Path(sys.argv[3]).resolve()
-    if sys.argv[1] == "licences":
+    if sys.argv[1] == "package":
         add_licences(packages_compiled_in(build), target / "third-party")
+        if (target.parents[2] / "bin/starling").exists():
+            add_runtime(build, target.parents[2])
     else:
         complete_archive(build, target, portable=sys.argv[1] == "portable-archive")
 

@@ -1,4 +1,4 @@
-"""What a build contains from Debian's packages, and the licences that must be distributed with it.
+"""What a build contains from Debian and from GCC, and the licences that are distributed with it.
 
 Shared by the bill of materials, the packages, the archive and the wheel.
 """
@@ -16,12 +16,20 @@ SOURCE = Path(__file__).resolve().parents[1]
 #: The directories of a build whose objects are distributed. Tests and examples are not.
 DISTRIBUTED = ("messages", "transports", "aggregation", "optimizers", "actors", "deploy",
                "CMakeFiles")
-#: These stay the system's. glibc must match its loader and name services, and the GPU drivers that
-#: the program loads need the system's C++ library.
-SYSTEM_LIBRARY = re.compile(
-    r"(ld-linux[\w-]*|lib(c|m|mvec|dl|rt|pthread|resolv|stdc\+\+|gcc_s))\.so")
-#: GCC's run-time libraries.
-COMPILER_LIBRARY = re.compile(r"lib(atomic|gcc_s|gfortran|gomp|quadmath|stdc\+\+)\.so")
+#: These stay the system's: glibc must match its loader and name services.
+SYSTEM_LIBRARY = re.compile(r"(ld-linux[\w-]*|lib(c|m|mvec|dl|rt|pthread|resolv))\.so")
+#: The run-time libraries that come from the compiler, because Debian's are too old: by soname, the
+#: name under which the compiler finds each.
+RUNTIME = {"libstdc++.so.6": "libstdc++.so", "libgcc_s.so.1": "libgcc_s.so.1"}
+#: GCC's other run-time libraries. Only Debian's libraries use them.
+COMPILER_LIBRARY = re.compile(r"lib(atomic|gfortran|gomp|quadmath)\.so")
+RUNTIME_NOTICE = """libstdc++ and libgcc_s are the run-time libraries of GCC {version}.
+Copyright (C) Free Software Foundation, Inc. The source code is at https://gcc.gnu.org/.
+
+They are distributed under the GNU General Public License, version 3 or later, which is in
+../GPL-3, with this exception:
+
+"""
 #: Expat's only need of glibc 2.36, which would shut out Ubuntu 22.04. It asks for a few bytes.
 RANDOM_FOR_EXPAT = """#include <stdlib.h>
 #include <unistd.h>
@@ -50,13 +58,32 @@ def loaded_libraries(program: Path) -> dict[str, Path]:
 
 
 def shared_libraries(program: Path) -> dict[str, Path]:
-    """The same, with Debian's copy where a newer compiler has put its run-time library first."""
+    """Those from Debian, with Debian's copy where a newer compiler has put its own first."""
     libraries = loaded_libraries(program)
     for soname in filter(COMPILER_LIBRARY.match, list(libraries)):
-        debians = Path(run("/usr/bin/cc", f"-print-file-name={soname}").strip())
-        if debians.is_absolute():
+        if (debians := libraries["libc.so.6"].with_name(soname)).exists():
             libraries[soname] = debians.resolve()
-    return libraries
+    return {soname: path for soname, path in libraries.items() if soname not in RUNTIME}
+
+
+def compiler_of(build: Path) -> str:
+    cache = (build / "CMakeCache.txt").read_text(encoding="utf-8")
+    return str(re.findall(r"^CMAKE_CXX_COMPILER:\w+=(.*)", cache, re.M)[0])
+
+
+def runtime_version(build: Path) -> str:
+    """The release of GCC whose libraries the build uses, also if clang compiles it."""
+    return Path(run(compiler_of(build), "-print-libgcc-file-name").strip()).parent.name
+
+
+def copy_runtime(build: Path, soname: str, copy: Path) -> None:
+    """Writes one of RUNTIME, without its debugging information and its search path."""
+    source = Path(run(compiler_of(build), f"-print-file-name={RUNTIME[soname]}").strip())
+    if not source.is_absolute():
+        raise SystemExit(f"{compiler_of(build)}: has no shared {soname} to distribute")
+    run("strip", "--strip-unneeded", source.resolve(), "-o", copy)
+    run("patchelf", "--remove-rpath", copy)
+    copy.chmod(0o644)
 
 
 def packages_of(files: Iterable[Path]) -> set[str]:
@@ -106,6 +133,14 @@ def add_licences(packages: Iterable[str], folder: Path) -> None:
         for licence in map(Path, re.findall(r"/usr/share/common-licenses/[\w.-]*\w", text)):
             if licence.is_file():
                 shutil.copyfile(licence, folder / licence.name)
+
+
+def add_runtime_licence(build: Path, folder: Path) -> None:
+    exception = (SOURCE / "cmake/gcc_runtime_exception.txt").read_text(encoding="utf-8")
+    (folder / "gcc-runtime").mkdir(parents=True)
+    (folder / "gcc-runtime/copyright").write_text(
+        RUNTIME_NOTICE.format(version=runtime_version(build)) + exception, encoding="utf-8")
+    shutil.copyfile("/usr/share/common-licenses/GPL-3", folder / "GPL-3")
 
 
 def link_expat(library: Path) -> None:

@@ -46,24 +46,13 @@ endforeach()
 add_custom_target(starling_python_sources DEPENDS ${copies})
 add_dependencies(starling_python starling_python_sources)
 
-set(only_sources FILES_MATCHING PATTERN *.py PATTERN *.pyi PATTERN py.typed
-  PATTERN __pycache__ EXCLUDE PATTERN .* EXCLUDE)
-if(STARLING_INSTALL)
-  set(modules lib/python3/dist-packages)
-  install(TARGETS starling_python LIBRARY DESTINATION ${modules}/starling COMPONENT python)
-  install(DIRECTORY starling DESTINATION ${modules} COMPONENT python ${only_sources})
-  install(FILES ${PROJECT_SOURCE_DIR}/LICENSE COMPONENT python
-    DESTINATION share/doc/python3-starling RENAME copyright)
-  install(FILES /usr/share/doc/libopenblas0-pthread/copyright OPTIONAL COMPONENT python
-    DESTINATION share/doc/python3-starling RENAME copyright.openblas)
-endif()
-
 # The contents of a wheel, for pyproject.toml and make_wheel.py.
 if(TARGET starling)
   set(wheel COMPONENT wheel EXCLUDE_FROM_ALL)
   install(TARGETS starling_python LIBRARY DESTINATION starling ${wheel})
   install(TARGETS starling RUNTIME DESTINATION starling/bin ${wheel})
   if(NOT SKBUILD)  # which adds the sources itself, or links to them
-    install(DIRECTORY starling DESTINATION . ${wheel} ${only_sources})
+    install(DIRECTORY starling DESTINATION . ${wheel} FILES_MATCHING PATTERN *.py PATTERN *.pyi
+      PATTERN py.typed PATTERN __pycache__ EXCLUDE PATTERN .* EXCLUDE)
   endif()
 endif()

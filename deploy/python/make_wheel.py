@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Makes a manylinux wheel from a finished build, without compiling anything.
 
-Usage: make_wheel.py BUILD-FOLDER [OUTPUT-FOLDER]      (default: BUILD-FOLDER/packages)
-The wheel has the package, the program and their libraries, except for the C and C++ libraries.
+Usage: make_wheel.py [--trial] BUILD-FOLDER [OUTPUT-FOLDER]      (default: BUILD-FOLDER/packages)
+The wheel has the package, the program and their libraries, except for glibc and libgcc_s.
+--trial accepts a quick build, for tests.
 Its tools come from PyPI: wheel_tools.txt.
 """
 from __future__ import annotations
@@ -16,17 +17,18 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "cmake"))
-from third_party import (COMPILER_LIBRARY, SOURCE, add_licences,  # noqa: E402
+from third_party import (SOURCE, add_licences, add_runtime_licence, copy_runtime,  # noqa: E402
                          libraries_to_bundle, link_expat, owner_of, packages_compiled_in, run)
 
 BINARIES = ("_native.abi3.so", "bin/starling")
 
 
-def check_build(build: Path) -> None:
+def check_build(build: Path, is_trial: bool) -> None:
     cache = build / "CMakeCache.txt"
     if not cache.is_file():
         raise SystemExit(f"{build}: is not a build folder of this project")
-    if "STARLING_OPTIMISED:INTERNAL=1" not in cache.read_text(encoding="utf-8").splitlines():
+    settings = cache.read_text(encoding="utf-8").splitlines()
+    if "STARLING_OPTIMISED:INTERNAL=1" not in settings and not is_trial:
         raise SystemExit(f"{build}: is a quick build, and wheels are always optimised; "
                          "run deploy/package.sh --python")
     for part in ("python/starling/_native.abi3.so", "bin/starling"):
@@ -57,17 +59,31 @@ def link_own_expat(package: Path, folder: Path) -> None:
         run("patchelf", "--replace-needed", "libexpat.so.1", library.name, package / binary)
 
 
-def link_compiler_libraries(package: Path, folder: Path) -> None:
-    """Makes auditwheel bundle Debian's copies, and not those of a newer compiler."""
-    for soname, path in libraries_to_bundle(package / "_native.abi3.so").items():
-        if COMPILER_LIBRARY.match(soname):
-            (folder / soname).symlink_to(path)
+def defined_symbols(binary: Path) -> set[str]:
+    listed = run("nm", "--dynamic", "--defined-only", "--without-symbol-versions", binary)
+    return {name for _, kind, name in map(str.split, listed.splitlines()) if kind != "A"}
 
 
-def packages_bundled(package: Path) -> set[str]:
-    """The Debian packages of the shared libraries that auditwheel may copy into the wheel."""
-    return {owner_of(library) for binary in BINARIES
-            for library in libraries_to_bundle(package / binary).values()}
+def link_own_cpp_library(build: Path, binaries: list[Path], folder: Path) -> None:
+    """Gives those of `binaries` that use libstdc++ the compiler's, which nothing else can bind to.
+
+    Python may have loaded an older one, for PyTorch. Another file name is not enough: the loader
+    takes a symbol from a global library first, and unifies the static members of templates, such as
+    the ids of locale facets, in the whole process. So each C++ symbol gets a suffix too. libgcc_s
+    stays the system's, because glibc unwinds the stack of an ending thread with it.
+    """
+    library = folder / "libstarling_stdc++.so"
+    copy_runtime(build, "libstdc++.so.6", library)
+    run("patchelf", "--set-soname", library.name, library)
+    users = [one for one in binaries if "libstdc++.so.6" in run("patchelf", "--print-needed", one)]
+    names = defined_symbols(library)
+    for user in users:
+        names |= {name for name in defined_symbols(user) if name.startswith("_Z")}
+        run("patchelf", "--replace-needed", "libstdc++.so.6", library.name, user)
+    table = folder / "symbols.txt"
+    table.write_text("".join(f"{name} {name}.starling\n" for name in sorted(names)), "ascii")
+    for binary in library, *users:
+        run("patchelf", "--rename-dynamic-symbols", table, binary)
 
 
 def pack(folder: Path, output: Path) -> Path:
@@ -78,17 +94,24 @@ def pack(folder: Path, output: Path) -> Path:
 
 def make_wheel(build: Path, work: Path) -> Path:
     stage(build, work / "staged")
-    bundled = packages_bundled(work / "staged" / "starling")
-    link_compiler_libraries(work / "staged" / "starling", work)
-    link_own_expat(work / "staged" / "starling", work)
+    package = work / "staged" / "starling"
+    binaries = [package / name for name in BINARIES]
+    libraries = {soname: path for binary in binaries
+                 for soname, path in libraries_to_bundle(binary).items()}
+    bundled = set(map(owner_of, libraries.values()))
+    link_own_expat(package, work)
+    # auditwheel takes the libraries from here.
+    copies = [shutil.copyfile(path, work / soname) for soname, path in libraries.items()]
+    link_own_cpp_library(build, binaries + copies, work)
     os.environ["LD_LIBRARY_PATH"] = str(work)
     run("auditwheel", "repair", "--zip-compression-level", "0", "--wheel-dir", work / "repaired",
         pack(work / "staged", work / "plain"))
     run("wheel", "unpack", "--dest", work / "unpacked", next(work.glob("repaired/*.whl")))
     unpacked = next(work.glob("unpacked/*"))
-    add_licences(packages_compiled_in(build) | bundled,
-                 next(unpacked.glob("*.dist-info")) / "licenses" / "third-party")
-    run("abi3audit", "--strict", "--assume-minimum-abi3", "3.10",
+    licences = next(unpacked.glob("*.dist-info")) / "licenses" / "third-party"
+    add_licences(packages_compiled_in(build) | bundled, licences)
+    add_runtime_licence(build, licences)
+    run("abi3audit", "--strict", "--assume-minimum-abi3", "3.12",
         unpacked / "starling" / "_native.abi3.so")
     return pack(unpacked, work / "finished")
 
@@ -103,11 +126,12 @@ def record_checksum(wheel: Path) -> None:
 
 
 def main() -> None:
-    if len(sys.argv) not in (2, 3) or sys.argv[1].startswith("-"):
+    folders = [word for word in sys.argv[1:] if word != "--trial"]
+    if len(folders) not in (1, 2) or folders[0].startswith("-"):
         raise SystemExit(__doc__)
-    build = Path(sys.argv[1]).resolve()
-    output = Path(sys.argv[2]) if len(sys.argv) > 2 else build / "packages"
-    check_build(build)
+    build = Path(folders[0]).resolve()
+    output = Path(folders[1]) if len(folders) > 1 else build / "packages"
+    check_build(build, is_trial="--trial" in sys.argv)
     tools = run(SOURCE / "deploy/environment.sh", "deploy/python/wheel_tools.txt").strip()
     os.environ["PATH"] = f"{tools}/bin{os.pathsep}{os.environ['PATH']}"
     os.environ.setdefault("SOURCE_DATE_EPOCH", "315532800")  # the same bytes from the same build

@@ -33,7 +33,21 @@ if(NOT COMPILER MATCHES clang AND FLAGS STREQUAL "")  # only the precompiled one
 endif()
 run(${CMAKE_COMMAND} -S "${folder}/source" -B "${folder}/build" -G Ninja
   "-DCMAKE_PREFIX_PATH=${folder}/prefix" "-DCMAKE_CXX_COMPILER=${COMPILER}"
-  "-DCMAKE_CXX_FLAGS=${FLAGS}")
+  "-DCMAKE_CXX_FLAGS=${FLAGS}" -DCMAKE_BUILD_TYPE=Debug)
 run(${CMAKE_COMMAND} --build "${folder}/build")
 run("${folder}/build/my_swarm")
+# Without optimisation, libstdc++ has assertions. Both ways to link must keep them and pass them.
+set(spawning "${CMAKE_CURRENT_LIST_DIR}/spawning")
+run(${CMAKE_COMMAND} -S "${spawning}" -B "${folder}/debug" -G Ninja -DCMAKE_BUILD_TYPE=Debug
+  "-DCMAKE_PREFIX_PATH=${folder}/prefix" "-DCMAKE_CXX_COMPILER=${COMPILER}"
+  "-DCMAKE_CXX_FLAGS=${FLAGS}")
+run(${CMAKE_COMMAND} --build "${folder}/debug")
+run("${folder}/debug/with_core")
+run("${folder}/debug/with_starling")
+file(GLOB package "${folder}/prefix/lib*/pkgconfig/starling.pc")
+execute_process(COMMAND pkg-config --cflags --libs "${package}" OUTPUT_VARIABLE flags
+  COMMAND_ERROR_IS_FATAL ANY)
+separate_arguments(flags UNIX_COMMAND "${flags} ${FLAGS}")
+run("${COMPILER}" -std=c++20 "${spawning}/main.cpp" ${flags} -o "${folder}/by_pkg_config")
+run("${folder}/by_pkg_config")
 file(REMOVE_RECURSE "${folder}")

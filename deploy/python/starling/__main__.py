@@ -13,19 +13,12 @@ def _find_program() -> Path | None:
     """Returns the program that was built with this package, whatever is on PATH."""
     package = Path(_native.__file__).resolve().parent
     places = ("bin",  # a wheel
-              "../../bin",  # a build folder, which has python/starling
-              "../../../../bin")  # a prefix, which has lib/python3/dist-packages/starling
+              "../../bin")  # a build folder, which has python/starling
     for place in places:
         program = (package / place / "starling").resolve()
-        if program.is_file() and _is_native(program):
+        if program.is_file():
             return program
     return None
-
-
-def _is_native(program: Path) -> bool:
-    """The `bin/starling` of a virtual environment is a script that leads back here."""
-    with program.open("rb") as file:
-        return file.read(4) == b"\x7fELF"
 
 
 def main() -> None:
@@ -33,7 +26,7 @@ def main() -> None:
     program = _find_program()
     if program is None:
         sys.exit("starling: this Python package was installed without the program; "
-                 "install the Debian package starling, or the wheel")
+                 "install the wheel")
     # Python ignores these, and the program would inherit that.
     for number in (signal.SIGPIPE, signal.SIGXFSZ):
         signal.signal(number, signal.SIG_DFL)

@@ -20,13 +20,18 @@ namespace {
 constexpr const char* clean_start =
     R"(for f in /proc/$$/fd/*; do n=${f##*/}; ((n < 3)) || exec {n}>&-; done; exec -c "$@")";
 
+/// A package that was built from source loads its compiler's C++ library, which may be anywhere.
 constexpr const char* print_folders = R"(
 import sys
 sys.path = [one for one in sys.path if one]
-import importlib.util, json, site
+import ctypes, importlib.util, json, os, re, site
 package = importlib.util.find_spec("starling") or sys.exit("it cannot import starling")
+for folder in package.submodule_search_locations:
+    if os.path.exists(native := os.path.join(folder, "_native.abi3.so")):
+        ctypes.CDLL(native)
+runtime = re.findall(r" (/.*)/lib(?:stdc\+\+|gcc_s)\.so", open("/proc/self/maps").read())
 print(json.dumps({"program": sys.executable, "user_base": site.getuserbase(), "folders": [
-    sys.prefix, sys.base_prefix, *sys.path, *package.submodule_search_locations]}))
+    sys.prefix, sys.base_prefix, *sys.path, *package.submodule_search_locations, *runtime]}))
 )";
 
 constexpr const char* print_environment = R"(
