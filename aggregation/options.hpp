@@ -47,7 +47,6 @@ struct geometric_median {
 };
 struct centered_clipping {
   static constexpr double default_radius = 10;
-  static constexpr auto unstated_radius = std::nullopt;
 
   std::optional<double> radius{};  ///< tau: how far one proposal pulls at most.
   std::size_t iterations = 1;      ///< L.
@@ -55,7 +54,6 @@ struct centered_clipping {
   /// tau is the median distance, if that is smaller. None: in a swarm that states no `radius`.
   std::optional<bool> derive_radius{};
 
-  [[nodiscard]] constexpr bool states_radius() const { return radius.has_value(); }
   [[nodiscard]] constexpr double radius_max() const { return radius.value_or(default_radius); }
   /// Whether the presence of `radius` alone decides if it is derived. The values of the keys do not
   /// show that, so checkpoints and hosts record it separately. Release 0.4.0 derived it either way.

@@ -14,7 +14,6 @@ rounds:
   max: 200
   sample: 0.1
   until_accuracy: 0.97
-  wait_for_emulation: true
 
 model:
   kind: mlp

@@ -125,10 +125,11 @@ bool may_have_running_statistics(const swarm_options& o) {
          std::holds_alternative<strategy::process>(o.strategy);
 }
 
-/// With a script, or in one process, `auto` is true already.
+/// With a script, or in one process, `auto` is true already. A printed file of edition 1 keeps its
+/// value, because hosts of release 0.5.0 may be running it.
 bool needs_wide_statistics(const swarm_options& o, swarm_use use) {
   return has_rounds_between_hosts(o, use) && o.secure_aggregation.enabled && !o.privacy.enabled() &&
-         !o.script.enabled() && may_have_running_statistics(o);
+         !o.script.enabled() && may_have_running_statistics(o) && o.defaults.named_edition != 1;
 }
 
 bool has_emulated_delays(const swarm_options& o, swarm_use use) {
@@ -237,9 +238,7 @@ constexpr std::array default_rows{
                 "In a star or a shared search of more than 32 hosts, without backup roots, "
                 "guests, gateways, a membership or `population.move`"},
     retired("rounds.wait_for_emulation", has_emulated_delays),
-    default_row{"secure_aggregation.wide_statistics", "true", needs_wide_statistics,
-                "With secure aggregation between hosts, without privacy, if the model has batch "
-                "normalisation or may be the user's own"},
+    retired(wide_statistics_path, needs_wide_statistics),
     retired("script.wait_for_model", attaches_script),
     default_row{"script.share_attached", "true", attaches_script,
                 "With a script, unless the model is split"},
@@ -317,6 +316,16 @@ std::vector<std::string> withdraw_defaults(swarm_options& options) {
   return withdrawn;
 }
 
+/// Only what was stored can still ask for running statistics to be clipped.
+void overrule_narrow_statistics(default_options& defaults) {
+  const auto setting = defaults.retired.find(wide_statistics_path);
+  if (defaults.set != default_set::current || defaults.named_edition == 1 ||
+      setting == defaults.retired.end() || setting->second != "false")
+    return;
+  setting->second = "auto";
+  defaults.applied.push_back({wide_statistics_path, "false", "auto"});
+}
+
 /// Whether the user has left the key, which holds its base value, to this row.
 bool is_left_open(const default_row& row, const key& one, const swarm_options& options,
                   const std::vector<std::string>& withdrawn) {
@@ -356,6 +365,7 @@ section shows.
 
 void apply_defaults(swarm_options& options, swarm_use use) {
   const auto withdrawn = withdraw_defaults(options);
+  overrule_narrow_statistics(options.defaults);
   for (const auto& row : default_rows) {
     if (options.defaults.set == default_set::stored && row.kind != row_kind::always) continue;
     const key* one = find_key(row.path);  // null where its module is absent

@@ -248,7 +248,7 @@ void read_printed_radius(const std::vector<setting>& all, swarm_options& options
     return rank;
   };
   if (rank_of("aggregation.derive_radius") >= rank_of("aggregation.radius"))
-    clipping->radius = rule::centered_clipping::unstated_radius;
+    clipping->radius.reset();
 }
 
 /// A file that states every key has the old values by itself. Any other would silently change.
@@ -364,7 +364,7 @@ bool is_better_unset(const key& one, const swarm_options& options) {
   const auto& rounds = options.rounds;
   if (one.path == "aggregation.derive_radius") {
     const auto* clipping = std::get_if<rule::centered_clipping>(&options.aggregation.rule);
-    return clipping != nullptr && clipping->has_default_values() && clipping->states_radius();
+    return clipping != nullptr && clipping->has_default_values() && clipping->radius;
   }
   if (one.path == "rounds.deadline") return rounds.has_default_deadline();
   if (one.path == "strategy.local_steps")

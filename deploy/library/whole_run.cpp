@@ -479,15 +479,16 @@ void whole_run::add_files_beside_model() {
     auto bytes = wishes_.model_file(of_swarm);
     if (!bytes.empty()) input_.beside_model[swarm_model_file] = std::move(bytes);
   }
-  if (const auto& agreed = result.swarm_model; options_.hosts.prefer_swarm_model.value_or(false) &&
-                                               agreed && !agreed->parameters.empty() &&
-                                               agreed->hash != result.model_hash) {
+  const bool hosts_agree = options_.hosts.agree_on_model && !options_.hosts.list.empty() &&
+                           !ready_.run.program && !options_.split.enabled();
+  if (const auto& agreed = result.swarm_model;
+      hosts_agree && agreed && !agreed->parameters.empty() && agreed->hash != result.model_hash) {
     input_.beside_model[optimizers::prefer_swarm_model_file] =
         "This folder stands for swarm_model.safetensors.\n";
     if (wishes_.report)
       tell(run_news::kind::remark, "commands that are given the run folder use the swarm's model");
-  } else if (wishes_.report && options_.hosts.prefer_swarm_model.value_or(false) && !agreed &&
-             !result.model_scope.empty() && result.stopped_by != stop_reason::interrupted) {
+  } else if (wishes_.report && hosts_agree && !agreed && !result.model_scope.empty() &&
+             result.stopped_by != stop_reason::interrupted) {
     tell(run_news::kind::remark,
          "the hosts have agreed on no model, so the run folder has only this host's");
   }

@@ -190,10 +190,8 @@ class OneResult(unittest.TestCase):
         self.fleet.start(more=settings + flags("rounds.max=8"))
         self.assertEqual(self.swarm_model("abcdef"), whole)
 
-    def test_in_edition_2_a_run_folder_stands_for_the_agreed_model(self):
-        self.fleet.start("c", more=flags("topology.kind=ring", "swarm.edition=2",
-                                         "hosts.prefer_swarm_model=false"))
-        self.fleet.start(*"abdef", more=flags("topology.kind=ring", "swarm.edition=2"))
+    def test_a_run_folder_stands_for_the_agreed_model(self):
+        self.fleet.start(more=flags("topology.kind=ring"))
         self.assertEqual(self.swarm_model("abcdef")["hosts"], 5)
         agreed = self.call("predict", "b/swarm_model.safetensors", "b.csv")
         for name in "bd":
@@ -201,17 +199,18 @@ class OneResult(unittest.TestCase):
             self.call("export", name, "-o", f"{name}.onnx")
         self.assertEqual(*((self.folder / f"{name}.onnx").read_bytes() for name in "bd"))
         self.assertNotEqual(self.call("predict", "b/model.safetensors", "b.csv"), agreed)
-        self.assertIn("swarm.edition: 2", self.call("predict", "c", "b.csv"))
+        (self.folder / "c/prefer_swarm_model.txt").unlink()  # as in a folder of release 0.4.0
+        self.assertIn("is this host's own model", self.call("predict", "c", "b.csv"))
         for name in "bcdef":
             start = "c/swarm_model.safetensors" if name == "c" else name
             self.fleet.flags[name] = ["--start-from", start]
         self.fleet.flags["a"] = ["--start-from", "b"]
-        self.fleet.start(more=flags("topology.kind=ring", "swarm.edition=2"))
+        self.fleet.start(more=flags("topology.kind=ring"))
         self.assertEqual(set(self.fleet.wait().values()), {0})
 
     def test_without_the_key_at_one_host_each_keeps_its_own_model_and_warns(self):
-        self.fleet.start("c", more=flags("topology.kind=ring"))
-        self.fleet.start(*"abdef", more=flags("topology.kind=ring", "hosts.agree_on_model=true"))
+        self.fleet.start("c", more=flags("topology.kind=ring", "hosts.agree_on_model=false"))
+        self.fleet.start(*"abdef", more=flags("topology.kind=ring"))
         self.assertIsNone(self.swarm_model("abcdef"))
         self.assertIn("hosts.agree_on_model is not set at c", self.fleet.log("e"))
 

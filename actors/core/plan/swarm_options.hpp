@@ -50,7 +50,7 @@ struct round_options {
   /// `buffer` members make a server step, in which staleness is counted (Nguyen et al. 2022).
   bool fedbuff = false;
   /// The swarm file sets `deadline`, if only to its default. Otherwise the default deadline does
-  /// not pass while an external member is working.
+  /// not pass while an external member is working, or during emulated work and transfers.
   bool deadline_given = false;
   std::optional<double> until_return{};  ///< Reinforcement learning stops at this mean return.
   /// The swarm file sets `quorum`, if only to its default. Otherwise a round goes on without up to
@@ -60,8 +60,6 @@ struct round_options {
   starling::monitor_mode monitor_mode = starling::monitor_mode::automatic;
   /// How long another host's reports that it is working may hold one round.
   std::chrono::microseconds work_max = std::chrono::hours(6);
-  /// The default deadline also waits for `faults.work` and for emulated links. Unset: it does not.
-  std::optional<bool> wait_for_emulation{};
 
   [[nodiscard]] bool has_default_deadline() const {
     return !deadline_given && deadline == round_options{}.deadline;
@@ -118,8 +116,6 @@ struct secure_aggregation_options {
   std::optional<std::size_t> colluders{};
   /// Each element of an update is clipped to plus or minus this; none: 64.
   std::optional<double> range{};
-  /// Running statistics are not clipped; none: unless a host may be of an older release.
-  std::optional<bool> wide_statistics{};
 };
 
 /// What a simulated adversary does to the secure sum of its bucket.
@@ -283,8 +279,6 @@ struct hosts_options {
   std::vector<std::string> backup_roots{};
   defaulted<bool> agree_on_model{};  ///< The run ends with a `run_result::swarm_model`.
   defaulted<bool> through_root{};    ///< The hosts of a star connect only to the root's host.
-  /// With `agree_on_model`: the run folder stands for that model. None: for the host's own.
-  std::optional<bool> prefer_swarm_model{};
   defaulted<host_rule> continue_with = defaulted<host_rule>::unset(host_rule::quorum);
   defaulted<bool> sparse{};  ///< A host connects only to its nodes' neighbours and a few others.
 
@@ -371,7 +365,6 @@ struct script_options {
   std::vector<std::string> arguments{};
   std::filesystem::path output{};  ///< Has the nodes' own folders. Empty: the working directory.
   bool divide_gpus = true;
-  bool wait_for_model = false;
   defaulted<bool> share_attached{};
 
   [[nodiscard]] bool enabled() const { return !file.empty() || !module.empty(); }
@@ -409,6 +402,9 @@ enum class default_set : unsigned char {
   stored,     ///< Of a file, program or plan that named no edition, up to release 0.5.0.
   edition_2,  ///< Of one that named edition 2 in release 0.5.0.
 };
+
+/// The retired key by which hosts compare whether running statistics have two words in a sum.
+inline constexpr const char* wide_statistics_path = "secure_aggregation.wide_statistics";
 
 struct applied_default {
   std::string key, before, value;

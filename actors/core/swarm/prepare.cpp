@@ -225,14 +225,19 @@ void add_adversaries(plan& run, const plug_ins& own) {
   };
 }
 
-/// A checkpoint may hold a sum that is under way, so a resumed run goes on as it began.
+/// Only a stored run lacks wide statistics. Its checkpoint may hold a sum that is under way, so it
+/// goes on as it began. Hosts go by the setting that they compare, so that they cannot differ.
 void choose_wide_statistics(plan& run, const plug_ins& own) {
   const auto& o = run.options;
   if (!o.secure_aggregation.enabled || run.running_statistics.empty()) return;
   constexpr auto note = "wide statistics";
-  run.wide_statistics = o.secure_aggregation.wide_statistics.value_or(
-      o.script.enabled() ||
-      (o.hosts.list.empty() && (!own.resumed || !own.resumed->note(note).empty())));
+  if (o.hosts.list.empty()) {
+    run.wide_statistics = !own.resumed || own.resumed->notes.contains(note);
+  } else {
+    const auto setting = o.defaults.retired.find(wide_statistics_path);
+    const bool is_unset = setting == o.defaults.retired.end() || setting->second == "auto";
+    run.wide_statistics = is_unset ? o.script.enabled() : setting->second == "true";
+  }
   if (run.wide_statistics) run.checkpoint_notes[note] = "yes";
 }
 

@@ -1,6 +1,7 @@
 #include "aggregation/secure/bucket_terms.hpp"
 
 #include "deploy/config/key_registry.hpp"
+#include "deploy/config/retired_keys.hpp"
 
 namespace starling::deploy {
 
@@ -35,13 +36,8 @@ std::vector<key> secure_aggregation_keys() {
                "The change of each parameter in a round is clipped to plus or minus this "
                "value. A smaller range is rounded more finely. `auto` is 64.",
                [](auto& o) { return &o.secure_aggregation.range; }),
-      make_key(
-          {"secure_aggregation.wide_statistics", set_by::anybody, hold::all_hosts, scope::training},
-          or_word(flag(), "auto", "auto, true, false"),
-          "Running statistics, such as batch normalisation's, are not clipped to `range`. "
-          "`auto` is true, except between hosts without a script, which may be of release "
-          "0.3.0.",
-          [](auto& o) { return &o.secure_aggregation.wide_statistics; })};
+      retired_optional_switch(
+          {wide_statistics_path, set_by::anybody, hold::all_hosts, scope::training})};
 }
 
 void register_secure(key_registry& into) {

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/core/swarm/prepare.hpp"
 #include "deploy/config/retired_keys.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
@@ -132,6 +133,39 @@ TEST_CASE("defaults: a retired key is hashed as in release 0.5.0, and is not pri
             "script.wait_for_model: false has no effect any more; delete the key"});
   CHECK_FALSE(deploy::trajectory_settings(deploy::earlier_defaults(asked).front())
                   .contains("script.wait_for_model"));
+}
+
+TEST_CASE("defaults: hosts that compare equal sum running statistics in the same width") {
+  const std::string normed = masked +
+                             "data: {samples: 200, side: 4}\n"
+                             "model: {kind: network, stack: [dense 4, batch_norm, dense 10]}\n";
+  const auto is_wide = [](const swarm_options& options) {
+    const bool wide = actors::prepare(options).run.wide_statistics;
+    const auto compared = deploy::binding_settings(options);
+    const auto word = compared.find(wide_statistics_path);
+    CHECK(wide == (word != compared.end() && word->second == "true"));
+    return wide;
+  };
+  for (const std::string value : {"", "auto", "true", "false"}) {
+    CAPTURE(value);
+    const auto text = normed + (value.empty() ? "" : wide_statistics_path + (": " + value));
+    const auto fresh = on_hosts(text);
+    CHECK(is_wide(fresh));
+    CHECK(deploy::retired_key_warnings(fresh).size() == (value == "false" ? 1 : 0));
+    CHECK_FALSE(deploy::to_yaml(fresh).contains("wide_statistics"));
+
+    const auto stored = on_hosts(text, 10, default_set::stored);
+    CHECK(is_wide(stored) == (value == "true"));
+    CHECK(is_wide(options_of(deploy::to_yaml(stored))) == (value == "true"));
+    const auto earlier = deploy::earlier_defaults(fresh);
+    CHECK(deploy::swarm_identity(earlier.front()) == deploy::swarm_identity(stored));
+    CHECK(is_wide(earlier.back()) == (value.empty() || value == "true"));
+  }
+
+  const auto alone = options_of(normed + wide_statistics_path + ": false");
+  const auto begun = actors::prepare(alone).run;
+  CHECK(begun.wide_statistics);
+  CHECK(begun.checkpoint_notes.contains("wide statistics"));
 }
 
 TEST_CASE("defaults: a struct gets them too, and keeps what the program has set") {
