@@ -226,17 +226,12 @@ void add_other_hosts(optimizers::data_split& examples, const std::vector<host_op
   }
 }
 
-/// Release 0.3.0 speaks version 3 of the protocol. Those before it read no typed tables.
-reader_version reader_of_host(const plan& run, const messages::notice& told) {
+/// No release reports a reader in a private run.
+reader_version reader_of_host(const messages::notice& told) {
   if (const auto schema = optimizers::schema_from_msgpack(told.content);
       schema && schema->summary && schema->summary->reader != reader_version::unspecified)
     return schema->summary->reader;
-  const auto protocol = run.presence->protocol(told.host);
-  if (protocol == host_protocol::v3) return reader_version::v1;
-  // No release reports a reader in a private run.
-  return protocol == host_protocol::v4 || run.options.privacy.enabled()
-             ? reader_version::v2
-             : reader_version::unspecified;
+  return reader_version::v2;
 }
 
 /// Rejects a table that another host would read differently. If this host's reader was chosen or
@@ -250,7 +245,7 @@ std::optional<no_host_data> compare_readers(const plan& run, const messages::not
   const bool is_chosen = common->reader != reader_version::unspecified;
   if (authors_of(said, run) != listed_hosts(hosts)) return std::nullopt;
   for (const auto& told : said.all) {
-    const auto theirs = reader_of_host(run, told);
+    const auto theirs = reader_of_host(told);
     if (told.host == run.home->here() || theirs == or_latest(common->reader) ||
         (is_chosen && theirs == reader_version::unspecified))
       continue;

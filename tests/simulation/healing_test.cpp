@@ -17,7 +17,7 @@ namespace {
 
 using fault_kind = actors::host_fault::kind;
 
-/// One node on each host, rounds of a second, and the defaults of edition 2.
+/// One node on each host, rounds of a second, and the defaults between hosts.
 actors::scenario healing_swarm(const std::string& topology, const std::string& settings,
                                std::size_t hosts = 5, std::uint64_t rounds = 24) {
   auto drawn = written_scenario(
@@ -67,12 +67,9 @@ bool has_warning_about(const run_result& result, const std::string& text) {
       result.warnings, [&](const auto& warning) { return warning.find(text) != warning.npos; });
 }
 
-/// As if one more host ran a release that does not heal.
 void remove_healing(actors::plan& run) {
-  const auto hosts = run.home->hosts();
-  run.presence = std::make_shared<actors::host_presence>(hosts + 1);
-  run.presence->set_protocol(hosts, actors::host_protocol::v4);
-  run.presence->set_heals(hosts, false);
+  run.presence = std::make_shared<actors::host_presence>(run.home->hosts());
+  run.presence->may_heal = false;
 }
 
 void fails_without(invariant which, actors::scenario drawn, void (*remove)(actors::scenario&)) {

@@ -72,19 +72,14 @@ TEST_CASE("centered clipping: a printed file and a checkpoint keep whether the r
   }
 }
 
-TEST_CASE("centered clipping: hosts agree on a stated radius of 10, also with release 0.4.0") {
+TEST_CASE("centered clipping: hosts agree on a stated radius of 10") {
   actors::setting_map fixed;
   actors::setting_map derived;
   actors::add_radius_setting({.rule = rule::centered_clipping{.radius = 10}}, fixed);
   actors::add_radius_setting({.rule = rule::centered_clipping{}}, derived);
   const auto said = actors::announced_settings(fixed);
   CHECK_FALSE(actors::binding_differences(derived, said).empty());
-  CHECK(actors::share_protocol_v4(fixed, actors::settings_in(said)));
-  const actors::setting_map older{{actors::protocol_v4_setting, "yes"}};
-  CHECK(actors::binding_differences(older, said).empty());
-  CHECK_FALSE(actors::settings_in(said).contains(actors::protocol_v4_setting));
-  CHECK_FALSE(actors::share_protocol_v4(fixed, older));
-  CHECK(actors::share_protocol_v4(derived, older));
+  CHECK(actors::binding_differences(fixed, said).empty());
 }
 
 TEST_CASE("the threat selects the automatic defence") {

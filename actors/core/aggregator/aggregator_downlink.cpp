@@ -1,4 +1,4 @@
-// Models on their way down a tree, as compressed changes where the child can take them.
+// Models on their way down a tree, as compressed changes.
 // docs/protocols/compression.md, "Models as changes", has the exchange.
 
 #include <algorithm>
@@ -10,10 +10,6 @@ namespace starling::actors {
 
 messages::tensor aggregator::model_for(messages::node_id child, const messages::tensor& otherwise) {
   if (!downlink_ || model_.empty()) return otherwise;
-  if (plan_->presence &&
-      plan_->presence->protocol(plan_->home->host_of(child)) < host_protocol::v2) {
-    return otherwise;
-  }
   return downlink_->changes_for(slot_of(child)).value_or(otherwise);
 }
 

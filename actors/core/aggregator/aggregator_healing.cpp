@@ -21,10 +21,8 @@ void aggregator::begin_fetch(messages::round_number first, messages::time_point 
 /// Sampled nodes hold the models of different rounds, so it asks until none has a later one.
 void aggregator::continue_fetch(messages::time_point now, effects& out) {
   if (fetches_model()) {
-    for (const auto peer : fetch_->step(surroundings_of(*plan_, id_), now)) {
-      if (plan_->lives_here(peer) || plan_->presence->heals(plan_->home->host_of(peer)))
-        send(peer, messages::model_request{fetch_->first(), {}}, out);
-    }
+    for (const auto peer : fetch_->step(surroundings_of(*plan_, id_), now))
+      send(peer, messages::model_request{fetch_->first(), {}}, out);
     if (!fetch_->done()) return;
   }
   const auto ended = std::move(fetch_);

@@ -4,6 +4,8 @@
 #include <deque>
 #include <set>
 
+#include "actors/core/plan/host_defaults.hpp"
+
 namespace starling::actors {
 namespace {
 
@@ -93,7 +95,7 @@ bool is_needed_by_others(const plan& run) {
     ++others;
     if (hosts.list[i].is_site()) ++sites;
   }
-  return sites < hosts.minimum || (hosts.needs_majority() && 2 * others <= listed);
+  return sites < hosts.minimum || (needs_majority(run) && 2 * others <= listed);
 }
 
 }  // namespace starling::actors

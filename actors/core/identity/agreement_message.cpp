@@ -35,18 +35,6 @@ std::vector<std::uint8_t> encoded_bytes(const auto& message) {
   return bytes;
 }
 
-/// As releases up to 0.4.0 send it.
-struct earlier_agreement_message {
-  agreement_message known{};
-
-  static constexpr auto name = agreement_message::name;
-  static constexpr auto fields(auto& self) {
-    auto& m = self.known;
-    return std::tie(m.what, m.number, m.size, m.text, m.record, m.loss, m.accuracy, m.bytes,
-                    m.nonce, m.established);
-  }
-};
-
 }  // namespace
 
 std::vector<std::uint8_t> encode_offer(const bundle_offer& offer) {
@@ -70,10 +58,6 @@ std::optional<agreement_message> decode_agreement(std::span<const std::uint8_t> 
                                                   std::size_t hosts) {
   const messages::codec_limits limits{messages::posting_max, model_chunk_bytes};
   auto message = messages::decode<agreement_message>(std::as_bytes(bytes), limits);
-  if (!message && message.error() == messages::codec_refusal::truncated) {
-    if (auto earlier = messages::decode<earlier_agreement_message>(std::as_bytes(bytes), limits))
-      message = std::move(earlier->known);
-  }
   if (!message || message->what > agreement_message::usage ||
       message->bytes.size() > model_chunk_bytes || !messages::is_lowercase_hex(message->nonce, 32))
     return std::nullopt;

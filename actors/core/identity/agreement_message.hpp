@@ -25,6 +25,7 @@ struct agreement_terms {
   std::shared_ptr<const messages::signing_pair> key{};  ///< Only on a host.
   /// The model as it is saved, where only a part of it is trained; empty: as it is.
   std::function<messages::tensor(const messages::tensor&)> whole_model{};
+  std::string quorum_settings{};  ///< For `settings`, if the run takes `host_rule::quorum` later.
 };
 
 /// The rounds in which other hosts have used a trained update of a site.
@@ -63,7 +64,7 @@ struct agreement_message {
   std::string nonce{};
   bool established = false;        ///< Rounds have closed under that nonce.
   std::vector<site_usage> used{};  ///< With a hello or a report: all that the sender knows.
-  bool counts_use = false;         ///< It fills in `used`.
+  bool counts_use = false;         ///< True in a report; release 0.5.0 asks for it.
   bool returns = false;            ///< With a withdrawal: it has stopped, and expects to be back.
   /// With sparse links a record has no sites, and a signature has the hash of the whole instead.
   std::string record_hash{};

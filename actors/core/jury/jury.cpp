@@ -157,10 +157,8 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
   context.seed =
       messages::substream(plan_->options.seed, "jury", common ? 0 : self_.value, round.value);
   context.threads = plan_->workers.get();
-  context.changes_marked = plan_->marks_changes &&
-                           !(plan_->presence && plan_->presence->any_older_than(host_protocol::v3));
-  context.revised = plan_->revised_rules &&
-                    !(plan_->presence && plan_->presence->any_older_than(host_protocol::v4));
+  context.changes_marked = plan_->marks_changes;
+  context.revised = plan_->revised_rules;
   aggregation::account counted;
   if (plan_->graph->nodes() <= counted_nodes_max && !heard.empty()) {
     counted.sampled = std::max(values_looked_at / heard.size(), coordinates_min);

@@ -76,17 +76,11 @@ void node::begin_fetch(round_number first, time_point now) {
 
 bool node::continue_fetch(time_point now, effects& out) {
   auto& fetch = recovery_->fetch;
-  if (!fetches()) {  // a host of an older release has connected
-    fetch.reset();
-    return false;
-  }
   if (state_ == state::ready) return false;
   const bool listens = state_ == state::listening;
   if (listens) static_cast<void>(has_listened(now));
-  for (const auto peer : fetch->step(surroundings_of(*plan_, id_), now)) {
-    if (plan_->lives_here(peer) || plan_->presence->heals(plan_->home->host_of(peer)))
-      send(peer, messages::model_request{fetch->first(), {}}, out);
-  }
+  for (const auto peer : fetch->step(surroundings_of(*plan_, id_), now))
+    send(peer, messages::model_request{fetch->first(), {}}, out);
   if (!fetch->done()) return listens;
   const auto found = fetch->state();
   if (!found) recovery_->repeats_until = std::max(recovery_->repeats_until, fetch->furthest());

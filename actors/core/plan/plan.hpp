@@ -269,7 +269,7 @@ struct plan {
 
   /// Whether nodes take substitutes and fetch states, and aggregators move.
   [[nodiscard]] bool heals() const {
-    return presence && home && agreement && !program && !split && !worker && presence->all_heal();
+    return presence && home && agreement && !program && !split && !worker && presence->may_heal;
   }
 
   /// The round that sends its own work despite `exchange.overlap`; 0: none.

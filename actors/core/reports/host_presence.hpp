@@ -18,16 +18,6 @@ struct root_term;
 /// Who looks whether a host is there.
 enum class lookout : unsigned char { membership, connections };
 
-/// The version of the host protocol that a host has shown in its greeting.
-enum class host_protocol : unsigned char {
-  unknown,      ///< It has not been connected with this host yet.
-  v1,           ///< It decodes the messages between nodes up to `model_request`.
-  v2,           ///< It also decodes shards, ranges and tensor announcements.
-  v2_or_later,  ///< It has greeted as `v2` does, and its first message will show which.
-  v3,  ///< It has also compared its settings, and takes part in the agreement on the result.
-  v4,  ///< It also aggregates by `round_context::revised`.
-};
-
 /// To the monitor: news of another host, for the agreement on the result.
 struct host_event {
   /// `waiting`: the run cannot go on for now, so its state is to be saved.
@@ -52,7 +42,7 @@ struct host_message {
 /// so. Safe to use from any thread, as long as each lookout has one of its own.
 class host_presence {
  public:
-  explicit host_presence(std::size_t hosts) : gone_(hosts), protocols_(hosts), healing_(hosts) {}
+  explicit host_presence(std::size_t hosts) : gone_(hosts) {}
 
   void set_gone(std::size_t host, bool gone, lookout by = lookout::membership) {
     const auto before = change(gone_[host], gone, by);
@@ -67,34 +57,10 @@ class host_presence {
   void hold(bool held, lookout by = lookout::membership) { change(held_, held, by); }
   [[nodiscard]] bool held() const { return held_ != 0; }
 
-  /// Set for this host before it connects, and for another host before its first message arrives.
-  /// It outlasts a connection, and changes if another program takes the host's place.
-  void set_protocol(std::size_t host, host_protocol version) { protocols_[host] = version; }
-  [[nodiscard]] host_protocol protocol(std::size_t host) const { return protocols_[host]; }
-  /// Whether every host is known to speak at least `version`.
-  [[nodiscard]] bool all_speak(host_protocol version) const {
-    return std::ranges::all_of(protocols_, [version](const auto& one) { return one >= version; });
-  }
-
-  [[nodiscard]] bool any_older_than(host_protocol version) const {
-    return std::ranges::any_of(protocols_,
-                               [version](host_protocol one) { return is_below(one, version); });
-  }
-  /// Whether the host has shown that it speaks less than `version`.
-  [[nodiscard]] bool is_older_than(std::size_t host, host_protocol version) const {
-    return is_below(protocols_[host], version);
-  }
-
-  /// Whether a host speaks docs/protocols/healing.md. Set as `set_protocol` is.
-  void set_heals(std::size_t host, bool heals) {
-    const auto before = healing_[host].exchange(heals ? support::yes : support::no);
-    if (before == support::no) --without_healing_;
-    if (!heals) ++without_healing_;
-  }
-  [[nodiscard]] bool heals(std::size_t host) const { return healing_[host] == support::yes; }
-  /// Whether no host is known not to.
-  [[nodiscard]] bool all_heal() const { return without_healing_ == 0; }
-
+  /// Another host has shown that the run has the defaults of release 0.5.0. It is never unset.
+  std::atomic<bool> has_earlier_defaults = false;
+  /// Only a test unsets it, before the run, to show that the simulator's invariants notice that.
+  bool may_heal = true;
   /// The run was under way when this host joined it.
   std::atomic<bool> is_late = false;
   /// This host stops only to start again with a new list of hosts.
@@ -115,9 +81,6 @@ class host_presence {
  private:
   using opinions = std::atomic<unsigned>;  // a bit of each lookout
 
-  static bool is_below(host_protocol one, host_protocol version) {
-    return one != host_protocol::unknown && one != host_protocol::v2_or_later && one < version;
-  }
   static unsigned bit(lookout by) { return 1U << static_cast<unsigned>(by); }
   /// Returns what was there before.
   static unsigned change(opinions& of, bool yes, lookout by) {
@@ -127,10 +90,6 @@ class host_presence {
   std::vector<opinions> gone_;
   std::atomic<std::size_t> gone_count_{0};
   opinions held_{0};
-  std::vector<std::atomic<host_protocol>> protocols_;
-  enum class support : unsigned char { unknown, no, yes };
-  std::vector<std::atomic<support>> healing_;
-  std::atomic<std::size_t> without_healing_{0};
 };
 
 /// Ends the reason with which a host gives up, if the others have ended well.

@@ -26,7 +26,7 @@ counted_unit unit_of(const held_out_figures& own) {
 std::vector<std::uint8_t> to_msgpack(const held_out_figures::member& own, counted_unit unit) {
   msgpack::sbuffer bytes;
   const told_figures figures(own.examples, own.right, own.rmse, own.loss);
-  if (unit == counted_unit::tokens) {  // with a fifth element, which release 0.4.0 rejects
+  if (unit == counted_unit::tokens) {
     msgpack::pack(bytes, std::tuple_cat(figures, std::tuple(true)));
   } else {
     msgpack::pack(bytes, figures);

@@ -12,7 +12,7 @@
 
 namespace starling::actors {
 
-/// What a member's `examples` and `right` count. A host of release 0.4.0 never counts tokens.
+/// What a member's `examples` and `right` count.
 enum class counted_unit : unsigned char { examples, tokens };
 
 /// Of the figures of one host, which have a member.

@@ -12,9 +12,6 @@ namespace starling::actors {
 namespace {
 
 bool ranges_pay(const plan& run, messages::node_id parent, const range_layout& layout) {
-  if (run.presence && run.presence->protocol(run.home->host_of(parent)) < host_protocol::v2) {
-    return false;
-  }
   if (run.options.exchange.shards == shard_mode::on) return true;
   if (run.options.exchange.overlap) return false;  // a leaf answers no request while it trains
   return !run.lives_here(parent) && layout.count() > ranges_sent_whole_max;

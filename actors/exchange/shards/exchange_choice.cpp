@@ -110,21 +110,14 @@ exchange_choice choose_exchange(const plan& run, std::size_t elements) {
   if (mode == shard_mode::on) return {layout.shards(), layout.owners(), "exchange.shards is on"};
   if (auto why = why_shards_do_not_pay(run, layout)) return {0, 0, *std::move(why)};
   return {layout.shards(), layout.owners(),
-          elements == 0 ? "if an update has at least 1 MiB and all hosts support shards"
-                        : "if all hosts support shards"};
+          elements == 0 ? "if an update has at least 1 MiB" : "it saves traffic"};
 }
 
 exchange_choice exchange_in(const plan& run, messages::round_number round, std::size_t elements) {
   auto choice = choose_exchange(run, elements);
   if (choice.shards == 0) return choice;
-  if (run.options.exchange.shards == shard_mode::automatic) {
-    if (!run.home) return {0, 0, "all nodes run in one process"};
-    for (std::size_t host = 0; run.presence && host < run.home->hosts(); ++host) {
-      if (run.presence->protocol(host) != host_protocol::v1) continue;
-      return {0, 0, "host " + run.options.hosts.list[host].name + " does not support shards"};
-    }
-    choice.reason = "it saves traffic";
-  }
+  if (run.options.exchange.shards == shard_mode::automatic && !run.home)
+    return {0, 0, "all nodes run in one process"};
   const auto rule = run.live.rules->at(round);
   if (!rule->make()->works_by_coordinate()) return {0, 0, rule->name + " needs whole updates"};
   const auto hosts = owner_nodes(run.options).size();

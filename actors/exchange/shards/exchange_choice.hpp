@@ -32,7 +32,7 @@ struct exchange_choice {
                                            std::size_t hosts);
 
 /// The exchange for updates of `elements` floats. It assumes that the hosts of the swarm file run
-/// as separate processes and all support shards. `elements` 0: unknown, and assumed to be large.
+/// as separate processes. `elements` 0: unknown, and assumed to be large.
 [[nodiscard]] exchange_choice choose_exchange(const plan& run, std::size_t elements);
 
 /// The exchange that the nodes of this process use in `round`: `choose_exchange`, given the hosts

@@ -63,18 +63,12 @@ void sharded_exchange::abandon(effects& out) {
   reset_round();
 }
 
-bool sharded_exchange::lacks_support(node_id member) const {
-  return plan_->presence &&
-         plan_->presence->protocol(plan_->home->host_of(member)) == host_protocol::v1;
-}
-
 shard_context sharded_exchange::context(time_point now) const {
   const auto deadline = plan_->options.rounds.deadline;
   // A host that is cut off from the majority must not replace the others and close the round alone.
   const bool held = plan_->presence && plan_->presence->held();
   const auto absent = [this, held](node_id member) {
-    return (plan_->gone(member) && !held) || lacks_support(member) ||
-           plan_->roster().away(member, round_);
+    return (plan_->gone(member) && !held) || plan_->roster().away(member, round_);
   };
   // Between hosts only a lost connection loses a message, and a repeated result is costly.
   return {self_,

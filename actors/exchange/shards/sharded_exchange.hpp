@@ -39,7 +39,7 @@ class sharded_exchange {
   // Sending updates: sharded_exchange_sends.cpp.
 
   /// Sends the list to all and each shard to its regular owners. An update that cannot be used goes
-  /// whole, to be rejected as such; so does any update to a host that does not support shards.
+  /// whole, to be rejected as such.
   void send_update(const messages::model_update& own, effects& out) const;
   /// Answers a request for the list or a shard of `own`, also after its round.
   void send_part(messages::node_id to, const messages::model_update& own,
@@ -82,7 +82,6 @@ class sharded_exchange {
   void exchange(archive& a);
 
  private:
-  [[nodiscard]] bool lacks_support(messages::node_id member) const;
   [[nodiscard]] shard_context context(messages::time_point now) const;
   [[nodiscard]] bool has_update(messages::node_id from) const;
   [[nodiscard]] std::optional<messages::model_update> receive_update(messages::node_id from,

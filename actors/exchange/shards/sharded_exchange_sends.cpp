@@ -38,9 +38,6 @@ void sharded_exchange::send_update(const model_update& own, effects& out) const 
       box.send(plan_->shards->nodes[layout_.host(shard, rank)], part);
     }
   }
-  for (node_id member; plan_->presence && member.value < plan_->options.nodes; ++member.value) {
-    if (lacks_support(member)) box.send(member, own);
-  }
   send_to_others(box, out);
 }
 
@@ -48,7 +45,7 @@ void sharded_exchange::send_part(node_id to, const model_update& own, const shar
                                  effects& out) const {
   const shard_layout layout{own.parameters.size(), plan_->shards->nodes.size()};
   shard_outbox box;
-  if (!can_be_sharded(own.parameters) || own.round < first_listed_ || lacks_support(to)) {
+  if (!can_be_sharded(own.parameters) || own.round < first_listed_) {
     box.send(to, own);
   } else if (wanted.part == shard_part::list) {
     box.send(to, list_of(own, layout));
@@ -63,11 +60,7 @@ void sharded_exchange::send_part(node_id to, const model_update& own, const shar
 /// Shards are not while they may still be on their way.
 void sharded_exchange::request_update(node_id from, effects& out) {
   shard_outbox box;
-  if (lacks_support(from)) {
-    box.send(from, messages::request_update{round_});
-  } else {
-    box.send(from, shard_request{round_, 0, shard_part::list});
-  }
+  box.send(from, shard_request{round_, 0, shard_part::list});
   if (!reduce_.inputs().take_progress(from) && reduce_.inputs().list(from) != nullptr) {
     for (const auto shard : reduce_.missing(from)) {
       box.send(from, shard_request{round_, shard, shard_part::update});
@@ -88,11 +81,9 @@ void sharded_exchange::send_past_result(node_id to, const shard_request& wanted,
 
 void sharded_exchange::send_to_others(const shard_outbox& box, effects& out) const {
   const auto send = [&](node_id to, const messages::content& what) {
-    const bool decodes = !lacks_support(to) || std::holds_alternative<model_update>(what) ||
-                         std::holds_alternative<messages::request_update>(what);
     // A mesh's links lead to all other nodes, in order.
     const std::size_t slot = to < self_ ? to.value : to.value - 1;
-    if (to != self_ && decodes) out.letters.push_back({slot, {self_, to, what}});
+    if (to != self_) out.letters.push_back({slot, {self_, to, what}});
   };
   for (const auto& what : box.to_all) {
     for (node_id to; to.value < plan_->options.nodes; ++to.value) send(to, what);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/core/plan/host_defaults.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 
 namespace starling::actors {
@@ -18,17 +19,12 @@ void warn_of_sites(const plan& run, const signed_result& agreed, run_result& res
                          rounds.sample >= 1 && run.graph->kind() != "pairs";
   const auto& sites = agreed.record.sites;
   const auto most = std::ranges::max(sites, {}, &site_record::rounds).rounds;
-  const auto is_uncounted = uncounted_sites(run, sites);
-  std::string uncounted;
   std::string fewer;
-  std::string older;
   std::string dissenters;
   for (std::size_t i = 0; i < sites.size(); ++i) {
     const auto& host = run.options.hosts.list[i];
-    if (sites[i].state == "older release") append_listed(older, host.name);
     const bool missed_most = rounds.sample >= 1 ? 2 * sites[i].rounds < most : sites[i].rounds == 0;
-    if (is_uncounted[i]) append_listed(uncounted, host.name);
-    const bool missed = !is_uncounted[i] && sites[i].rounds < most && (needs_all || missed_most);
+    const bool missed = sites[i].rounds < most && (needs_all || missed_most);
     if (!host.is_site() || (sites[i].state != "absent" && !missed)) continue;
     append_listed(fewer, host.name + " (" + std::to_string(sites[i].rounds) + " of " +
                              std::to_string(agreed.record.rounds) + " rounds" +
@@ -37,18 +33,11 @@ void warn_of_sites(const plan& run, const signed_result& agreed, run_result& res
   for (const auto& name : agreed.dissenters) append_listed(dissenters, name);
   if (!fewer.empty())
     result.warn(run_cause::fewer_sites, "the run went on with fewer sites: " + fewer);
-  if (!older.empty())
-    result.warn(run_cause::older_release,
-                "hosts of an older release cannot confirm the result: " + older);
-  if (!uncounted.empty())
-    result.warn(run_cause::older_release,
-                "the record omits the rounds of sites below an older release: " + uncounted);
   if (!dissenters.empty())
     result.warn(run_cause::no_agreement, "hosts have signed for another model: " + dissenters);
 }
 
-/// With an older release, the record also counts the rounds in which only a site itself used its
-/// update.
+/// The record of a split model also counts the rounds in which only a site itself used its update.
 void warn_of_isolation(const plan& run, const host_table& hosts, run_result& result) {
   if (run.graph->aggregators() > 0 || run.buckets) return;  // a bucket's mean hides its senders
   const auto reports = hosts.statements(&host_table::entry::report);
@@ -92,21 +81,19 @@ std::string lack_of_support(const plan& run, const host_table& hosts, const agre
   std::optional<bool> first_agrees;
   const auto confirms = [&](std::size_t i) {
     const auto& said = hosts[i].signature;
-    return !hosts[i].withdrawn &&
-           (said ? said->record.model_hash == record.model_hash : hosts.is_older(i));
+    return !hosts[i].withdrawn && said && said->record.model_hash == record.model_hash;
   };
   // A host that has left may have returned to those that do not confirm, if there are any.
   bool unanimous = true;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
-    const bool has_left =
-        hosts[i].withdrawn || (hosts[i].stopped && !run.options.hosts.needs_majority());
+    const bool has_left = hosts[i].withdrawn || (hosts[i].stopped && !needs_majority(run));
     unanimous = unanimous && (hosts.weight(i) == 0 || has_left || confirms(i));
   }
   if (unanimous) return {};
   // These settings ask that a part of the swarm goes on by itself.
   const auto& rounds = run.options.rounds;
-  const bool parts_go_on = !run.options.hosts.needs_majority() &&
-                           (rounds.quorum <= 0.5 || rounds.mode == round_mode::asynchronous);
+  const bool parts_go_on =
+      !needs_majority(run) && (rounds.quorum <= 0.5 || rounds.mode == round_mode::asynchronous);
   std::string others;
   bool is_any_slow = false;
   for (std::size_t i = 0; i < hosts.size(); ++i) {

@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "actors/core/identity/run_identity.hpp"
+#include "actors/core/plan/host_defaults.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "messages/text/hexadecimal.hpp"
 #include "messages/types/blake3.hpp"
@@ -17,6 +18,7 @@ namespace {
 constexpr std::size_t flooded_hosts_max = 32;  // passing on costs the square of it
 constexpr std::size_t key_prefix_digits = 8;
 constexpr auto usage_period = std::chrono::milliseconds(250);
+constexpr const char* earlier_defaults_note = "earlier defaults of hosts";
 
 /// Nobody without this host's secret key can test a guess of the data against it.
 std::string data_mark_of(const plan& run) {
@@ -62,6 +64,8 @@ host_table::host_table(std::shared_ptr<const plan> shared)
       removed_(*plan_),
       data_mark_(data_mark_of(*plan_)) {
   if (!plan_->resumed) return;
+  if (plan_->resumed->notes.contains(earlier_defaults_note))
+    plan_->presence->has_earlier_defaults = true;
   established_ = messages::is_lowercase_hex(plan_->resumed->note("nonce"), 32);
   if (established_) nonce_ = plan_->resumed->note("nonce");
   if (plan_->agreement) plan_->counters->run_id = std::make_shared<const std::string>(run_id());
@@ -108,6 +112,7 @@ void host_table::replicate(root_state state) {
 
 void host_table::save_into(std::map<std::string, std::string>& notes) const {
   notes["nonce"] = nonce_;
+  if (plan_->presence->has_earlier_defaults) notes[earlier_defaults_note] = "";
   removed_.save_into(notes);
   for (std::size_t i = 0; i < size(); ++i) {
     notes["rounds of " + plan_->options.hosts.list[i].name] =
@@ -127,7 +132,7 @@ void host_table::save_into(std::map<std::string, std::string>& notes) const {
 }
 
 std::string host_table::run_id() const {
-  return run_id_of(plan_->agreement->settings, nonce_);
+  return run_id_of(settings_of_run(*plan_), nonce_);
 }
 
 void host_table::count_senders(const member_report& report) {
@@ -201,7 +206,7 @@ void host_table::send_usage() {
   auto recipients = is_tree ? 2 * plan_->liars_tolerated({plan_->options.rounds.max}) + 4 : size();
   for (std::size_t step = 1; step < size() && recipients > 0; ++step) {
     const auto host = (here_ + step) % size();
-    if (!entries_[host].connected || !plan_->presence->heals(host)) continue;
+    if (!entries_[host].connected) continue;
     --recipients;
     agreement_message message{.what = agreement_message::usage};
     for (const auto& [site, rounds] : news) {
@@ -214,12 +219,6 @@ void host_table::send_usage() {
 
 std::optional<messages::time_point> host_table::next_deadline() const {
   return usage_.has_news() ? std::optional(share_usage_at_) : std::nullopt;
-}
-
-bool host_table::counts_usage() const {
-  return !plan_->split && plan_->presence->all_heal() &&
-         std::ranges::all_of(
-             entries_, [](const entry& one) { return !one.report || one.report->counts_use; });
 }
 
 void host_table::count_usage(std::vector<site_record>& sites, std::uint64_t rounds) const {
@@ -260,6 +259,8 @@ void host_table::count_below(std::size_t host, const agreement_message& message)
 
 std::optional<agreement_message> host_table::hear(const host_event& event) {
   auto& from = entries_[event.host];
+  if (gives_up_default(*plan_, rule_key) && !std::exchange(has_taken_quorum_, true))
+    plan_->counters->run_id = std::make_shared<const std::string>(run_id());
   if (event.what != host_event::kind::message) {
     from.connected = event.what == host_event::kind::connected;
     if (from.connected) {  // it may be a new process; if not, it repeats what it has said
@@ -450,19 +451,11 @@ std::size_t host_table::weight(std::size_t host) const {
   return listed.is_site() ? listed.nodes : 0;
 }
 
-bool host_table::is_upgraded(std::size_t host) const {
-  return host == here_ || entries_[host].spoke || plan_->home->is_sparse() ||
-         plan_->presence->protocol(host) >= host_protocol::v3;
-}
-
-bool host_table::is_older(std::size_t host) const {
-  return !is_upgraded(host) && plan_->presence->is_older_than(host, host_protocol::v3);
-}
-
 bool host_table::is_reachable(std::size_t host) const {
-  if (host == here_ || !is_upgraded(host) || entries_[host].withdrawn) return false;
+  if (host == here_ || entries_[host].withdrawn) return false;
   if (plan_->home->speaks_with(host)) return entries_[host].connected;
   if (plan_->home->is_sparse()) return !plan_->presence->gone(host);
+  if (!entries_[host].spoke) return false;
   const auto& hosts = plan_->options.hosts.list;
   const auto& way = hosts[here_].gateway.empty() ? hosts[host].gateway : hosts[here_].gateway;
   const auto gateway = std::ranges::find(hosts, way, &host_options::name);
@@ -516,9 +509,7 @@ agreement_message host_table::own_report(const run_result& result) const {
     const bool there = result.succeeded() && (i == here_ || is_reachable(i));
     report.record.sites.push_back(
         {host.name, host.peer, counts_usage() ? usage_.rounds_of(i).count() : entries_[i].rounds,
-         is_older(i) ? "older release"
-         : there     ? "finished"
-                     : "absent"});
+         there ? "finished" : "absent"});
   }
   return report;
 }

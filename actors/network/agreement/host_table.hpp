@@ -48,9 +48,9 @@ class host_table {
   /// Tells the others of the updates that were used, a few times a second.
   void share_usage(messages::time_point now);
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
-  /// Replaces the counts of `sites` by those that the reports show, if all hosts have such counts.
+  /// Replaces the counts of `sites` by those that the reports show, unless the model is split.
   void count_usage(std::vector<site_record>& sites, std::uint64_t rounds) const;
-  [[nodiscard]] bool counts_usage() const;
+  [[nodiscard]] bool counts_usage() const { return !plan_->split && plan_->presence->may_heal; }
   /// Whether the run began with other data here than this process has.
   [[nodiscard]] bool has_other_data() const { return has_other_data_; }
   [[nodiscard]] const removed_sites& removed() const { return removed_; }
@@ -63,8 +63,6 @@ class host_table {
   void give_up_on(std::size_t host) { entries_[host].overdue = true; }
   void expect(std::size_t host, bool expected) { entries_[host].expected = expected; }
   [[nodiscard]] std::size_t weight(std::size_t host) const;
-  [[nodiscard]] bool is_upgraded(std::size_t host) const;
-  [[nodiscard]] bool is_older(std::size_t host) const;
   /// Whether another host takes part, and this one has a connection to it or to its gateway.
   [[nodiscard]] bool is_reachable(std::size_t host) const;
   /// The same, or it is expected back, or some report says that it is there.
@@ -113,6 +111,7 @@ class host_table {
   std::string data_mark_;
   bool has_other_data_ = false;
   bool has_flooded_hello_ = false;
+  bool has_taken_quorum_ = false;  ///< That rule has changed the run id.
   std::uint64_t sent_whole_ = 0;  ///< The last attempt whose signature has gone out with its sites.
 };
 

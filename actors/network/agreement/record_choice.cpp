@@ -89,7 +89,6 @@ std::vector<site_record> merged_sites(const plan& run, std::span<const host_stat
     const auto above = host.nodes > 0 ? run.graph->parent(first) : std::nullopt;
     first.value += static_cast<std::uint32_t>(host.nodes);
     std::vector<std::pair<std::uint64_t, std::size_t>> counts;
-    std::vector<std::pair<std::uint64_t, std::size_t>> older;
     const agreed_record* own = nullptr;
     for (const auto& one : reports) {
       if (one.host == number) own = one.record;
@@ -97,24 +96,12 @@ std::vector<site_record> merged_sites(const plan& run, std::span<const host_stat
       const auto& seen = one.record->sites[number];
       const auto weight = run.graph->aggregators() > 0 ? 1 : one.weight;
       counts.emplace_back(host.nodes > 0 ? seen.rounds : 0, weight);
-      older.emplace_back(seen.state == "older release" ? 1 : 0, weight);
     }
-    const char* const silent = backed_value(older, liars) > 0 ? "older release" : "absent";
     sites.push_back({host.name, host.peer, std::min(rounds, backed_value(counts, liars)),
-                     own != nullptr ? "finished" : silent,
+                     own != nullptr ? "finished" : "absent",
                      own != nullptr && !has_one_model(run) ? own->model_hash : ""});
   }
   return sites;
-}
-
-std::vector<bool> uncounted_sites(const plan& run, std::span<const site_record> sites) {
-  std::vector<bool> uncounted(sites.size());
-  for (messages::node_id node{0}; node.value < run.graph->nodes(); ++node.value) {
-    const auto above = run.graph->parent(node);
-    if (above && sites[run.home->host_of(*above)].state == "older release")
-      uncounted[run.home->host_of(node)] = true;
-  }
-  return uncounted;
 }
 
 }  // namespace starling::actors

@@ -40,7 +40,4 @@ bool is_within_reach(const messages::tensor& other, const messages::tensor& own,
 std::vector<site_record> merged_sites(const plan& run, std::span<const host_statement> reports,
                                       std::uint64_t rounds);
 
-/// By host: whether it is below an aggregator of an older release, which reports no rounds.
-std::vector<bool> uncounted_sites(const plan& run, std::span<const site_record> sites);
-
 }  // namespace starling::actors

@@ -5,6 +5,7 @@
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/jury/defence.hpp"
+#include "actors/core/plan/host_defaults.hpp"
 #include "actors/core/reports/search_run.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/agreement_outcome.hpp"
@@ -234,7 +235,7 @@ void run_agreement::withdraw() {
 /// result. From its checkpoint it can finish the run with them.
 bool run_agreement::signs_after_restart() const {
   const auto& options = plan_->options;
-  if (phase_ != phase::reporting || root_ != here_ || !options.hosts.needs_majority() ||
+  if (phase_ != phase::reporting || root_ != here_ || !needs_majority(*plan_) ||
       !options.checkpoint.automatic || !plan_->presence->will_return())
     return false;
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
@@ -301,7 +302,7 @@ void run_agreement::step(time_point now) {
       !(follows_root() && (is_held() || await_decision(now)))) {
     auto report = hosts_.own_report(own_);
     report.record.model_hash = own_.model_hash;
-    if (plan_->options.hosts.agree_on_model) report.bytes = encode_offer(offer_);
+    if (agrees_on_model(*plan_)) report.bytes = encode_offer(offer_);
     hosts_.send(std::move(report));
     reported_ = true;
     if (follows_root())
@@ -332,7 +333,7 @@ std::optional<time_point> run_agreement::next_deadline() const {
 }
 
 bool run_agreement::is_held() const {
-  return !aborted_ && plan_->options.hosts.needs_majority() && plan_->presence->held();
+  return !aborted_ && needs_majority(*plan_) && plan_->presence->held();
 }
 
 void run_agreement::choose(time_point now) {
@@ -473,13 +474,12 @@ void run_agreement::review_signatures(time_point now) {
   if (alike || attempt_ > 1 || root_ == here_ || follows_root()) {
     const bool has_model = one_model_ || !record_.model_hash.empty();
     if (has_model && !root_) failure_ = lack_of_support(*plan_, hosts_, record_);
-    const bool pools =
-        plan_->options.hosts.agree_on_model && failure_.empty() && !record_.model_hash.empty();
+    const bool pools = agrees_on_model(*plan_) && failure_.empty() && !record_.model_hash.empty();
     phase_ = pools ? phase::evaluating : phase::done;
     return;
   }
   const auto backed = backed_record(all, liars_among(*plan_, all), true);
-  if (backed && (one_model_ || plan_->options.hosts.agree_on_model || backed->model_hash.empty()))
+  if (backed && (one_model_ || agrees_on_model(*plan_) || backed->model_hash.empty()))
     record_ = *backed;
   phase_ = phase::fetching;
   if (one_model_ || !record_.model_hash.empty()) fetch(record_.model_hash, now);
@@ -511,7 +511,7 @@ void run_agreement::complete(run_result& result) const {
                                              ", which began with other training data here; "
                                              "to begin anew, delete the checkpoints of all hosts");
   }
-  if (agreed && plan_->options.hosts.agree_on_model) add_swarm_model(result);
+  if (agreed && agrees_on_model(*plan_)) add_swarm_model(result);
   if (root_candidates_.empty() ||
       (plan_->home->root() == root_candidates_.front() && !(term_ && term_->from)))
     return;

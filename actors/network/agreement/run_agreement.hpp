@@ -32,9 +32,7 @@ class run_agreement final : public result_agreement {
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const override;
 
   /// Whether this host leaves early stopping to the root's.
-  [[nodiscard]] bool follows_root() const override {
-    return root_ && *root_ != here_ && (!root_candidates_.empty() || hosts_.is_upgraded(*root_));
-  }
+  [[nodiscard]] bool follows_root() const override { return root_ && *root_ != here_; }
   void share_evaluation(std::uint64_t round, const evaluation_pool::figures& measured) override;
   /// Whether all hosts that are there have evaluated the round.
   [[nodiscard]] bool has_evaluations(std::uint64_t round) const override;

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "actors/core/jury/defence.hpp"
+#include "actors/core/plan/host_defaults.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/node_models.hpp"
 #include "actors/network/agreement/run_agreement.hpp"
@@ -28,14 +29,13 @@ std::vector<std::string> run_agreement::hosts_without_key() const {
   std::vector<std::string> names;
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
     const auto& host = plan_->options.hosts.list[i];
-    if (!host.is_seat() && (hosts_.is_older(i) || (hosts_[i].report && !wants_swarm_model(i))))
-      names.push_back(host.name);
+    if (!host.is_seat() && hosts_[i].report && !wants_swarm_model(i)) names.push_back(host.name);
   }
   return names;
 }
 
 bool run_agreement::aims_at_one_model() const {
-  if (one_model_ || !plan_->options.hosts.agree_on_model) return one_model_;
+  if (one_model_ || !agrees_on_model(*plan_)) return one_model_;
   const auto names = hosts_without_key();
   if (names.empty() || !plan_->heals()) return names.empty();
   // Up to f hosts cannot prevent the model by leaving the key out.

@@ -31,10 +31,6 @@ std::optional<messages::time_point> call_endpoint::next_deadline() const {
   return earliest;
 }
 
-void call_endpoint::handle(const call_event::connected& event) {
-  on_connected(event.host);
-}
-
 void call_endpoint::handle(const call_event::disconnected& event) {
   streams_[event.host].disconnect();
   on_disconnected(event);
@@ -42,7 +38,6 @@ void call_endpoint::handle(const call_event::disconnected& event) {
 
 void call_endpoint::handle(const call_event::announced& event) {
   streams_[event.host].connect();
-  on_announced(event.host);
 }
 
 void call_endpoint::handle(const call_event::foreign& event) {

@@ -14,9 +14,6 @@ namespace starling::actors {
 
 /// What an endpoint hears.
 namespace call_event {
-struct connected {
-  std::size_t host;
-};
 struct disconnected {
   std::size_t host;
   bool rejected = false;  ///< One of the two hosts does not admit the other.
@@ -41,8 +38,7 @@ struct local {
 struct timer {};
 /// A connected host has shown that its copy of the data is not this host's.
 struct other_data {};
-using any =
-    std::variant<connected, disconnected, announced, foreign, frame, local, timer, other_data>;
+using any = std::variant<disconnected, announced, foreign, frame, local, timer, other_data>;
 }  // namespace call_event
 
 /// How an endpoint has ended.
@@ -93,8 +89,6 @@ class call_endpoint {
                                      const messages::call_segment& first) const = 0;
   virtual void on_message(std::size_t host, call_message message) = 0;
   virtual void on_local(call_message message) = 0;
-  virtual void on_connected(std::size_t /*host*/) {}
-  virtual void on_announced(std::size_t /*host*/) {}
   virtual void on_established(std::size_t host) = 0;
   virtual void on_disconnected(const call_event::disconnected& event) = 0;
   /// The stream with `host` has forgotten all messages.
@@ -121,7 +115,6 @@ class call_endpoint {
   [[nodiscard]] std::string no_quorum(const std::vector<std::size_t>& absent) const;
 
  private:
-  void handle(const call_event::connected& event);
   void handle(const call_event::disconnected& event);
   void handle(const call_event::announced& event);
   void handle(const call_event::foreign& event);

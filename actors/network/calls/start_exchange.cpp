@@ -9,14 +9,6 @@ namespace starling::actors {
 
 using messages::call_kind;
 
-namespace {
-
-/// A host that takes part announces it as soon as it is connected, and most others say something
-/// else. Only a gateway of an earlier release stays silent until its leaves are ready.
-constexpr messages::duration announced_within = std::chrono::seconds(2);
-
-}  // namespace
-
 start_exchange::start_exchange(endpoint_options options, payload own)
     : call_endpoint(std::move(options)),
       table_(hosts().list, here()),
@@ -42,20 +34,11 @@ void start_exchange::on_message(std::size_t host, call_message message) {
   }
 }
 
-void start_exchange::on_connected(std::size_t host) {
-  neighbours_[host].silent_at = now() + announced_within;
-}
-
-void start_exchange::on_announced(std::size_t host) {
-  neighbours_[host].silent_at.reset();
-}
-
 void start_exchange::on_established(std::size_t host) {
   neighbours_[host].sent.clear();  // it has forgotten this host's state with the connection
 }
 
 void start_exchange::on_disconnected(const call_event::disconnected& event) {
-  neighbours_[event.host].silent_at.reset();
   table_.mark(event.host, start_phase::unknown);
 }
 
@@ -64,7 +47,6 @@ void start_exchange::on_restarted(std::size_t host) {
 }
 
 void start_exchange::on_foreign(const call_event::foreign& event) {
-  neighbours_[event.host].silent_at.reset();
   table_.mark(event.host, start_phase::outside);
   if (event.running && !result_) follow_others(table_.own().offers);
 }
@@ -80,10 +62,6 @@ void start_exchange::follow_others(bool data_differ) {
 }
 
 void start_exchange::advance() {
-  for (std::size_t host = 0; host < neighbours_.size(); ++host) {
-    const auto limit = neighbours_[host].silent_at;
-    if (limit && reached(*limit)) on_foreign({host});
-  }
   if (!result_) decide();
   for (std::size_t host = 0; host < neighbours_.size(); ++host) {
     if (stream(host).established()) inform(host);

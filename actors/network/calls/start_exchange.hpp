@@ -23,15 +23,11 @@ class start_exchange final : public call_endpoint {
     std::vector<start_entry> sent{};
     std::optional<std::uint32_t> asked{};  ///< The source whose parameters were asked of it.
     std::optional<std::uint32_t> wants{};  ///< The source whose parameters it has asked for.
-    /// It is connected, and takes no part if it has announced nothing by then.
-    std::optional<messages::time_point> silent_at{};
   };
 
   [[nodiscard]] bool expects(std::size_t host, const messages::call_segment& first) const override;
   void on_message(std::size_t host, call_message message) override;
   void on_local(call_message /*message*/) override {}
-  void on_connected(std::size_t host) override;
-  void on_announced(std::size_t host) override;
   void on_established(std::size_t host) override;
   void on_disconnected(const call_event::disconnected& event) override;
   void on_restarted(std::size_t host) override;

@@ -150,7 +150,6 @@ host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring
   if (settings_->tls())
     guard_tls(shared.between_hosts, shared.home->hosts(), tls_failure_log(settings_, shared));
   const auto here = shared.home->here();
-  if (shared.presence) shared.presence->set_protocol(here, host_protocol::v4);
   messages::tensor_pool().advise(huge_page_advice());
   auto over = std::make_shared<std::promise<farewell>>();
   over_ = over->get_future();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/core/plan/host_defaults.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
 #include "actors/network/membership/host_lists.hpp"
 #include "messages/types/timer_table.hpp"
@@ -68,6 +69,7 @@ attendance::notices host_healing::hear(const host_posted& said) {
 
 attendance::notices host_healing::wake() {
   const auto now = io_->now();
+  if (!needs_majority(*plan_)) read_lists_at_.reset();
   if (!read_lists_at_ || now < *read_lists_at_) return {};
   read_lists_at_ = now + read_lists_every;
   const auto lists = settings_->read_lists();
@@ -91,7 +93,8 @@ attendance::notices host_healing::wake() {
 bool host_healing::take_list_change() {
   // A host behind a gateway sees no majority, and decides nothing.
   const bool is_leaf = !plan_->options.hosts.list[here_].gateway.empty();
-  if (!stored_ || !read_lists_at_ || !(is_leaf || others_->may_change_list())) return false;
+  if (!stored_ || !read_lists_at_ || !needs_majority(*plan_)) return false;
+  if (!is_leaf && !others_->may_change_list()) return false;
   read_lists_at_.reset();
   const auto running = listed_hosts(plan_->options.hosts.list);
   std::vector<std::string> absent;
@@ -151,7 +154,7 @@ void host_healing::send_report(host_report report) {
   auto& posting = reports_[here_] =
       board_->publish(here_, std::string(healing_topic), encode_host_report(report),
                       settings_->self->keys, io_->wall_clock());
-  posting.hops = 0;  // hosts of older releases must not pass it on
+  posting.hops = 0;  // `hear` passes it on where the links are sparse
   told_ = std::move(report);
   published_ = io_->now();
   send_to_all(posting, here_);

@@ -9,6 +9,7 @@
 #include "actors/core/external/work_signal_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/identity/agreement_message.hpp"
+#include "actors/core/plan/host_defaults.hpp"
 #include "actors/core/reports/program_run.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
 #include "actors/network/host/wire/announcement.hpp"
@@ -45,6 +46,7 @@ host_session::host_session(muster_options options, std::shared_ptr<const plan> s
 }
 
 void host_session::hear(const host_line& line) {
+  follow_rule();
   const auto now = io_->now();
   io_->to_monitor(
       {line.host, line.connected ? host_event::kind::connected : host_event::kind::lost});
@@ -66,6 +68,7 @@ void host_session::hear(const host_line& line) {
 }
 
 void host_session::hear(const host_said& said) {
+  follow_rule();
   if (plan_->program && said.what.phase == messages::host_phase::leaving)
     plan_->program->host_left(said.host);
   if (failover_) failover_->hear_round(said.host, said.what.round);
@@ -77,15 +80,6 @@ void host_session::hear(const host_said& said) {
 void host_session::hear_status(const host_said& said) {
   if (!plan_->agreement || plan_->program) return;
   const auto& name = options_.hosts[said.host];
-  if (!plan_->presence->heals(said.host)) {
-    if (said.what.phase == messages::host_phase::leaving) others_.expect_back(said.host);
-    if (!std::exchange(has_told_of_older_, true) && settings_.on_news) {
-      settings_.on_news(name,
-                        "runs an older release; until it is upgraded, lost hosts get no "
-                        "substitutes and returning ones fetch no state",
-                        run_cause::older_release);
-    }
-  }
   if (muster_.now() != muster::state::gathering || said.what.round.value <= last_closed_ + 1 ||
       plan_->presence->is_late.exchange(true))
     return;
@@ -113,9 +107,9 @@ void host_session::closed(messages::round_number round) {
 }
 
 void host_session::finish(swarm_done how) {
-  is_stopping_ = how.leaving && others_.given_up().empty() && plan_->agreement && !plan_->program &&
-                 muster_.now() != muster::state::failed && plan_->presence->will_return();
-  if (is_stopping_) healing_.say_stopping();
+  if (how.leaving && others_.given_up().empty() && plan_->agreement && !plan_->program &&
+      muster_.now() != muster::state::failed && plan_->presence->will_return())
+    healing_.say_stopping();
   others_.finish();
   tell_result(std::move(how.result));
   carry_out(muster_.finish(how.leaving, io_->now()));
@@ -126,6 +120,14 @@ void host_session::begin_repair(std::size_t host) {
   for (std::uint32_t i = 0; plan_->work && i < plan_->graph->nodes(); ++i) {
     if (plan_->home->host_of({i}) == host) plan_->work->forget({i});
   }
+}
+
+void host_session::follow_rule() {
+  if (!options_.rule.needs_majority() || needs_majority(*plan_)) return;
+  options_.rule = start_quorum_of(*plan_);
+  muster_.drop_majority(io_->now());
+  arm(muster_.next_deadline());
+  note(others_.change_rule(attendance_of(options_, *plan_), io_->now()));
 }
 
 void host_session::follow_root() {
@@ -172,12 +174,10 @@ void host_session::publish(posting_wanted what) {
   io_->to_courier(*what.only_to, std::move(posting));
 }
 
-/// Guests cannot sign postings, and hosts of the first protocol version may not know them.
+/// Guests cannot sign postings.
 bool host_session::cosigns_with(std::size_t host) const {
-  const auto& shared = *plan_;
-  const auto& list = shared.options.hosts.list;
-  return settings_.audit && !list[host].is_seat() && !list[options_.here].is_seat() &&
-         shared.presence->protocol(host) >= host_protocol::v2;
+  const auto& list = plan_->options.hosts.list;
+  return settings_.audit && !list[host].is_seat() && !list[options_.here].is_seat();
 }
 
 void host_session::send_cosign(std::size_t host, std::vector<std::uint8_t> message) {
@@ -271,6 +271,7 @@ void host_session::tell_result(std::vector<std::uint8_t> result) {
 }
 
 void host_session::wake() {
+  follow_rule();
   const auto now = io_->now();
   if (armed_ && now >= *armed_) armed_.reset();
   note(others_.wake(now));
@@ -288,10 +289,7 @@ void host_session::wake() {
 }
 
 void host_session::carry_out(const muster::effects& todo) {
-  for (const auto& [host, what] : todo.tell) {
-    // An older release takes a goodbye as final, and waits for a host that says none.
-    if (!is_stopping_ || plan_->presence->heals(host)) io_->to_courier(host, tell_host{what});
-  }
+  for (const auto& [host, what] : todo.tell) io_->to_courier(host, tell_host{what});
   if (todo.waits && settings_.on_news) {
     settings_.on_news(muster_.missing(), "needed to start; waiting for up to hosts.return_within",
                       run_cause::hosts_missing);

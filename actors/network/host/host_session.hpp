@@ -54,6 +54,8 @@ class host_session {
   /// After each event: reports to the others, and acts on what they have reported.
   void heal();
   void explain_healing();
+  /// A courier may have found that the run has the earlier defaults.
+  void follow_rule();
   void hear_status(const host_said& said);
   /// With sparse links: whether a report of activity is passed on.
   bool relays_activity();
@@ -91,13 +93,11 @@ class host_session {
   };
   std::map<std::size_t, claimed_work> claimed_;  ///< By host, in this round.
   bool departed_ = false;
-  bool is_stopping_ = false;  ///< It leaves, and expects to be back.
   bool was_waiting_ = false;
   std::optional<std::size_t>
       ended_root_;  ///< It has reported its result, perhaps before the last round.
   messages::time_point enough_at_{};  ///< When the hosts were last known to be enough.
   bool has_explained_ = false;
-  bool has_told_of_older_ = false;
   std::uint64_t last_closed_ = 0;
   /// After a late start or a lost connection: for how many rounds it tells all how far it is.
   unsigned announcements_left_ = 0;

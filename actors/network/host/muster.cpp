@@ -227,6 +227,12 @@ muster::effects muster::see(host_set ready) {
   return out;
 }
 
+void muster::drop_majority(time_point now) {
+  options_.rule.majorities.clear();
+  if (state_ == state::gathering && std::exchange(is_overdue_, false))
+    deadline_ = now + options_.start_within;
+}
+
 muster::effects muster::announce() const {
   effects out;
   tell_all(out);

@@ -77,6 +77,8 @@ class muster {
   effects see(host_set ready);
   /// Some host has run an earlier list, so it is not enough that all hosts of this one are ready.
   void follow_earlier_list() { follows_earlier_list_ = true; }
+  /// The run has `host_rule::quorum` from now on. If it was overdue, `start_within` begins anew.
+  void drop_majority(messages::time_point now);
   /// Tells all hosts again how far this one is.
   [[nodiscard]] effects announce() const;
   /// Whether it no longer waits for a host that it speaks with.

@@ -4,6 +4,7 @@
 
 #include <caf/send.hpp>
 
+#include "actors/core/plan/host_defaults.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
 
 namespace starling::actors {
@@ -54,9 +55,10 @@ void notice_actor::end_if_overdue(messages::time_point deadline) {
   auto there = connected_;
   there.insert(run.home->here());
   if (!what_.done) return;
+  if (!needs_majority(run)) what_.board.drop_majority();
   if (what_.board.has_quorum_with(there))
     return std::exchange(what_.done, nullptr)(what_.board.all());
-  if (hosts.needs_majority() && clock().now() < deadline + hosts.return_within) {
+  if (needs_majority(run) && clock().now() < deadline + hosts.return_within) {
     if (!std::exchange(is_overdue_, true) && what_.on_news)
       what_.on_news(missing(), "needed to start; waiting for up to hosts.return_within",
                     run_cause::hosts_missing);
@@ -66,7 +68,7 @@ void notice_actor::end_if_overdue(messages::time_point deadline) {
       "no description has arrived of the data of " + missing() +
       " (not reached within hosts.start_within, or rejected as reported above); the others are too "
       "few for " +
-      (hosts.needs_majority() ? "a majority" : "rounds.quorum") + " or hosts.minimum"});
+      (needs_majority(run) ? "a majority" : "rounds.quorum") + " or hosts.minimum"});
 }
 
 std::string notice_actor::missing() const {
@@ -80,6 +82,7 @@ void notice_actor::hear(host_told_notices said) {
   for (const auto& one : said.what.all) {
     if (one.host < wires_->hosts.size()) told_[said.host][one.host] = one.time;
   }
+  if (!needs_majority(*wires_->shared)) what_.board.drop_majority();
   const auto heard = what_.board.hear(std::move(said.what));
   for (const auto why : heard.refused) {
     count(wires_->shared->between_hosts->notices_refused[static_cast<std::size_t>(why)]);

@@ -84,8 +84,6 @@ class attendance {
   notices heard(std::size_t host, const messages::host_status& what, messages::time_point now);
   /// With sparse links it may come from any host.
   notices reported(std::size_t host, const host_report& what, messages::time_point now);
-  /// A host that does not say whether it will return is about to say goodbye.
-  void expect_back(std::size_t host) { peers_[host].report.stopping = true; }
   /// This host has stored a newer list. `majorities`: of all lists from the running one to that.
   notices store_list(std::string label, std::vector<host_majority> majorities,
                      messages::time_point now);
@@ -115,6 +113,12 @@ class attendance {
   }
   /// The same, with all that follows from it.
   notices follow_root(const attendance_options& options, messages::time_point now);
+  /// Takes the rule for enough hosts from these options.
+  notices change_rule(const attendance_options& options, messages::time_point now) {
+    options_.rule = options.rule;
+    options_.back_within = options.back_within;
+    return wake(now);
+  }
   void give_up(std::string why) { given_up_ = std::move(why); }
   /// A round has closed here.
   void closed(messages::round_number round) { round_ = round; }

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/core/plan/bucket_layout.hpp"
+#include "actors/core/plan/host_defaults.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/network/membership/host_lists.hpp"
 
@@ -76,7 +77,7 @@ std::vector<bool> working_aggregators(const plan& run, const host_set& hosts, st
 void add_tree_needs(const plan& run, host_quorum& quorum) {
   const auto needed = std::max<std::size_t>(updates_needed(run), 1);
   const auto is_whole = [](const host_set& hosts) { return std::ranges::count(hosts, false) == 0; };
-  if ((needed == 1 && !run.buckets && !run.options.hosts.needs_majority()) ||
+  if ((needed == 1 && !run.buckets && !needs_majority(run)) ||
       run.options.rounds.mode == round_mode::asynchronous)
     return;
   quorum.can_aggregate = [&run, needed, is_whole](const host_set& hosts) {
@@ -149,12 +150,11 @@ host_quorum quorum_of(const plan& run) {
         gateway == hosts.list.end() ? i : static_cast<std::size_t>(gateway - hosts.list.begin()));
   }
   if (run.program || run.split) return quorum;
-  if (hosts.needs_majority())
-    quorum.majorities = {majority_of(run.options, listed_hosts(hosts.list))};
+  if (needs_majority(run)) quorum.majorities = {majority_of(run.options, listed_hosts(hosts.list))};
   if (!run.agreement) return quorum;
   if (run.graph->aggregators() > 0) {
     add_tree_needs(run, quorum);
-  } else if (hosts.needs_majority()) {
+  } else if (needs_majority(run)) {
     add_peer_needs(run, quorum);
   }
   return quorum;

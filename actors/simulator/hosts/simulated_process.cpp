@@ -92,7 +92,6 @@ std::shared_ptr<const plan> simulated_process::start(plan run) {
   }
   if (!run.presence) run.presence = std::make_shared<host_presence>(run.home->hosts());
   run.saves_on_stop = run.options.checkpoint.enabled() && !run.split && !run.search;
-  run.presence->set_protocol(host_, host_protocol::v4);
   run.between_hosts = std::make_shared<host_counters>();
   for (const auto& host : run.options.hosts.list) run.between_hosts->each.emplace_back(host.name);
 

@@ -140,7 +140,7 @@ std::vector<key> exchange_keys() {
                    "Aggregate updates shard by shard. In a mesh each host then receives only the "
                    "shards that it owns, and the root of a star fetches one range at a time. "
                    "`auto` does so between hosts if the rule works by coordinate, the model is "
-                   "large enough and all hosts support it.",
+                   "large enough.",
                    [](auto& o) { return &o.exchange.shards; }),
           make_key({"exchange.compression", set_by::anybody, hold::on_resume, scope::training},
                    text(128, false),

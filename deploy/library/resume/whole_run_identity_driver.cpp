@@ -41,6 +41,7 @@ void whole_run::identify_run() {
   }
   actors::agreement_terms terms{actors::to_lines(lasting),
                                 run.resumed ? run.resumed->note("nonce") : ""};
+  terms.quorum_settings = actors::to_lines(binding_settings(options_));
   if (!messages::is_lowercase_hex(terms.nonce, 32)) {
     if (sodium_init() < 0) throw std::runtime_error("libsodium cannot be used here");
     std::array<std::byte, 16> fresh{};

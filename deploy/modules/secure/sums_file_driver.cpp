@@ -20,12 +20,16 @@ class sums_file final : public run_service {
   /// The file is named after the settings, not the run id, which another host can change.
   explicit sums_file(run_state& state) {
     constexpr std::size_t sums_bytes_max = std::size_t{256} << 20U;
-    const auto suffix =
-        '.' + actors::run_id_of(state.ready.run.agreement->settings, "").substr(0, 8) + ".sums";
+    const auto& terms = *state.ready.run.agreement;
+    const auto suffix = [](const std::string& settings) {
+      return '.' + actors::run_id_of(settings, "").substr(0, 8) + ".sums";
+    };
     for (const std::string& beside :
          {state.wishes.host.value_or(host_flags{}).key, state.options.checkpoint.path.string()}) {
       if (beside.empty()) continue;
-      const std::filesystem::path path = beside + suffix;
+      // The run may have begun when `hosts.continue_with: quorum` was the default.
+      std::filesystem::path path = beside + suffix(terms.quorum_settings);
+      if (std::error_code missing; !exists(path, missing)) path = beside + suffix(terms.settings);
       const auto file = std::make_shared<actors::descriptor>(
           ::open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, S_IRUSR | S_IWUSR));
       if (!file->open() || !actors::flush_directory(path.parent_path())) continue;

@@ -1,13 +1,14 @@
 // What a host contributes to the swarm's model and its figures: `hosts.agree_on_model`.
 
 #include "actors/core/identity/run_identity.hpp"
+#include "actors/core/plan/host_defaults.hpp"
 #include "actors/core/plan/host_services.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 
 namespace starling::actors {
 
 bool progress::shares_node_models() const {
-  return agreement_ && plan_->options.hosts.agree_on_model && !has_one_model(*plan_);
+  return agreement_ && agrees_on_model(*plan_) && !has_one_model(*plan_);
 }
 
 void progress::offer_node_models(const messages::tensor& own) {

@@ -58,7 +58,6 @@ void endpoint_actor::on_line(const host_line& line) {
   if (!line.connected) return step(call_event::disconnected{line.host, line.rejected});
   if (line.other_data) return step(call_event::other_data{});
   send(courier(line.host), announcement_of(setup_.activity));
-  step(call_event::connected{line.host});
 }
 
 void endpoint_actor::on_posting(const host_posted& posted) {

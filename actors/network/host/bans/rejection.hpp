@@ -20,8 +20,7 @@ struct rejection {
   friend bool operator==(const rejection&, const rejection&) = default;
 };
 
-/// A rejection travels as a posting without a key, which hosts of earlier releases count and
-/// ignore. The detail is cut to `detail_max`.
+/// A rejection travels as a posting without a key. The detail is cut to `detail_max`.
 messages::posting to_posting(const rejection& what);
 /// None for any other posting. Control characters in the detail become '?'.
 std::optional<rejection> rejection_in(const messages::posting& what);

@@ -69,8 +69,7 @@ const bulk_sender::sent& bulk_sender::remember(const tensor_stream& stream,
 
 void bulk_sender::add_new_chunks(const sent& now, std::vector<messages::dispatch>& out) {
   const auto is_new = [this](const messages::chunk_name& name) { return !had_.contains(name); };
-  if (announces_ && now.packed.bytes.empty() && now.names.size() > 1 &&
-      std::ranges::any_of(now.names, is_new)) {
+  if (now.packed.bytes.empty() && now.names.size() > 1 && std::ranges::any_of(now.names, is_new)) {
     out.emplace_back(messages::tensor_announcement{
         now.what.precision() == messages::precision::float64, now.what.size(), now.names});
   }

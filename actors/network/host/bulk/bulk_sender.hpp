@@ -29,8 +29,6 @@ class bulk_sender {
   /// Changes the limit, from the next tensor on.
   void resize(std::size_t bytes_max) { limits_.bytes_max = bytes_max; }
   void limit_cache(cache_limits limits) { limits_ = limits; }
-  /// Whether the other host takes a `tensor_announcement` before the chunks of a tensor.
-  void announce(bool wanted) { announces_ = wanted; }
   /// What carries a letter, in order: itself where its tensor is small, else the chunks that the
   /// other host has not had and an outline.
   std::vector<messages::dispatch> cut(messages::letter what);
@@ -66,7 +64,6 @@ class bulk_sender {
   void forget(const std::deque<sent>::iterator& which);
 
   cache_limits limits_;
-  bool announces_ = false;
   std::size_t bytes_ = 0;
   std::deque<sent> recent_;                          // the least recently sent first
   std::map<messages::chunk_name, std::size_t> had_;  // how many of the recent tensors have it

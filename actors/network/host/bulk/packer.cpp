@@ -27,7 +27,7 @@ messages::result<packing, std::string> parse_packing(std::string_view text,
 }
 
 tensor_stream stream_of(const messages::letter& what) {
-  tensor_stream stream{what.from, what.what.index(), 0, needs_v2(what.what)};
+  tensor_stream stream{what.from, what.what.index(), 0, is_about_part(what.what)};
   std::visit(
       [&stream](const auto& message) {
         if constexpr (requires { message.stream(); }) {

@@ -6,9 +6,9 @@
 
 #include "actors/network/host/postings/posting_board.hpp"
 #include "actors/network/host/wire/admission.hpp"
+#include "actors/network/host/wire/announcement.hpp"
 #include "actors/network/host/wire/proposed_round.hpp"
 #include "actors/network/host/wire/retry_delay.hpp"
-#include "actors/network/membership/host_quorum.hpp"
 #include "messages/assertion.hpp"
 
 namespace starling::actors {
@@ -36,7 +36,6 @@ bool is_sound_for_another_root(const messages::letter& what, const plan& run, st
 
 constexpr std::string_view channel_topic = "starling/channel/1";
 constexpr auto rejection_linger = std::chrono::seconds(1);
-constexpr auto settings_within = std::chrono::seconds(2);
 
 std::string content_of(const messages::posting& posted) {
   return {posted.content.begin(), posted.content.end()};
@@ -54,13 +53,14 @@ void courier::wake(courier_environment::timer which) {
 }
 
 void courier::carry_out(courier_order order) {
+  announce_new_rule();
   const auto tell = [this](messages::dispatch what) {
     admitted_ ? stream_.tell(std::move(what)) : count(peer_.totals().frames_dropped);
   };
   if (auto* letter = std::get_if<messages::letter>(&order)) {
     admitted_ ? stream_.post(std::move(*letter)) : count(peer_.totals().frames_dropped);
   } else if (auto* posted = std::get_if<messages::posting>(&order)) {
-    if (posted->topic != agreement_topic || stream_.speaks_v2()) tell(std::move(*posted));
+    tell(std::move(*posted));
   } else if (const auto* status = std::get_if<tell_host>(&order)) {
     tell(status->what);
   } else if (auto* notices = std::get_if<messages::notices>(&order)) {
@@ -81,7 +81,7 @@ void courier::carry_out(courier_order order) {
     evidence_.forward_list(*disputed);
   } else if (auto& list = std::get<list_in_transit>(order); list.signer == peer_.host) {
     evidence_.compare_list(list.what);
-  } else if (admitted_ && stream_.speaks_v2()) {
+  } else if (admitted_) {
     tell(std::move(list.what));
   }
 }
@@ -111,9 +111,8 @@ void courier::closed(connection_id which) {
 void courier::tick() {
   const bool relayed = peer_.listed().is_seat() && peer_.here().is_seat();
   stream_.tick();
+  announce_new_rule();
   keep_out();
-  if (remote_ != 0 && !admitted_ && !has_compared_ && admits_at_ && peer_.io->now() >= *admits_at_)
-    admit();
   if (!dials_ && remote_ == 0 && (gone_ == 0 || has_dialled_back_)) connect();
   relay_.closing = relay_.closing || peer_.io->now() >= relay_.expires;
   if (relay_.closing) closed(relay_.id);
@@ -249,28 +248,19 @@ void courier::begin() {
   count(peer_.totals().connections);
   if (gone_ != 0) votes_unproven_until_ = peer_.totals().rounds_closed + 3;
   stream_.open(gate_.line());
-  const bool speaks_v2 = stream_.speaks_v2();
-  // Version 3 shows only with the first message, and a reconnection must not change a round's mean.
-  if (const auto& presence = peer_.run->presence;
-      presence && !(speaks_v2 && presence->protocol(peer_.host) >= host_protocol::v2)) {
-    const auto least = peer_.settings.binding ? host_protocol::v2_or_later : host_protocol::v2;
-    presence->set_protocol(peer_.host, speaks_v2 ? least : host_protocol::v1);
-  }
   evidence_.restart(gate_.line().greeted_at());
   dialer_.connected();
   unanswered_ = false;
   const auto& settings = peer_.settings.binding;
-  const auto offers = speaks_v2 ? gate_.inputs().offers() : std::string();
-  if (settings && speaks_v2)
-    announce(settings_topic, offers + announced_settings(*settings) + gate_.announced_runs());
-  binding_ = speaks_v2 && remote_ != relay_.id ? peer_.io->channel_binding(remote_) : std::string();
+  if (settings) announce(settings_topic, gate_.announcement());
+  binding_ = remote_ != relay_.id ? peer_.io->channel_binding(remote_) : std::string();
   if (!binding_.empty()) announce(channel_topic, binding_);
   has_compared_ = false;
-  admits_at_.reset();
-  // A host of an earlier release may wait for this one to speak, so equal marks admit it unheard.
-  if (settings && (!gate_.has_same_marks() || settings->contains(host_list_setting))) return;
-  if (!settings || offers.empty()) return admit();
-  admits_at_ = peer_.io->now() + settings_within;
+  if (!settings) admit();
+}
+
+void courier::announce_new_rule() {
+  if (admitted_ && gate_.has_new_rule()) announce(settings_topic, gate_.announcement());
 }
 
 void courier::announce(std::string_view topic, const std::string& content) {
@@ -292,20 +282,21 @@ bool courier::negotiate(const messages::dispatch& what) {
   const auto is_about = [&](std::string_view topic) {
     return posted != nullptr && posted->topic == topic && posted->host == peer_.host;
   };
+  if (is_about(channel_topic)) {
+    if (!binding_.empty() && binding_ == content_of(*posted)) stream_.allow_bare_chunks();
+    return true;
+  }
   // A host with another list of hosts may have another number in it.
   const bool has_settings = posted != nullptr && posted->topic == settings_topic;
   const bool is_first = !std::exchange(has_compared_, true);
-  if (const auto& presence = peer_.run->presence; is_first && !has_settings && presence) {
-    presence->set_heals(peer_.host, false);
-    if (presence->protocol(peer_.host) == host_protocol::v2_or_later)
-      presence->set_protocol(peer_.host, host_protocol::v2);
-  }
-  const auto* theirs = has_settings ? posted : nullptr;
-  if (peer_.settings.binding && (has_settings || (is_first && !admitted_ && !admits_at_)) &&
-      !compare_settings(theirs))
+  const bool exchanges_calls = posted != nullptr && activity_in(*posted);
+  if (has_settings ? !gate_.accept_settings(content_of(*posted))
+                   : is_first && !exchanges_calls && !gate_.accept_without_settings()) {
+    reject(remote_);
     return true;
+  }
   if (is_first) {
-    const auto found = gate_.inputs().hear_offers(has_settings ? content_of(*theirs) : "");
+    const auto found = gate_.inputs().hear_offers(has_settings ? content_of(*posted) : "");
     if (const auto answers = gate_.inputs().answers(); !answers.empty())
       announce(answers_topic, answers);
     if (!conclude_comparison(found)) return true;
@@ -314,36 +305,14 @@ bool courier::negotiate(const messages::dispatch& what) {
     conclude_comparison(gate_.inputs().hear_answers(content_of(*posted)));
     return true;
   }
-  if (is_about(channel_topic)) {
-    if (!binding_.empty() && binding_ == content_of(*posted)) stream_.allow_bare_chunks();
-    return true;
-  }
-  // On a very slow link the other host speaks before it answers, and can only be rejected later.
+  // On a very slow link a host of release 0.5.0 speaks before it answers, and is rejected later.
   if (!has_settings && !admitted_) admit();
   return has_settings;
-}
-
-bool courier::compare_settings(const messages::posting* theirs) {
-  const auto& presence = peer_.run->presence;
-  if (presence && theirs != nullptr) {
-    const auto announced = settings_in(content_of(*theirs));
-    presence->set_protocol(peer_.host, share_protocol_v4(*peer_.settings.binding, announced)
-                                           ? host_protocol::v4
-                                           : host_protocol::v3);
-    presence->set_heals(peer_.host, announced.contains(healing_setting));
-  } else if (presence && presence->protocol(peer_.host) >= host_protocol::v3) {
-    presence->set_protocol(peer_.host, host_protocol::v2);
-  }
-  if (gate_.accept_settings(theirs)) return true;
-  if (presence) presence->set_heals(peer_.host, true);  // it takes no part
-  reject(remote_);
-  return false;
 }
 
 bool courier::conclude_comparison(const input_comparison::findings& found) {
   if (!found.is_complete()) return true;
   if (!gate_.accept_inputs(found)) {
-    if (const auto& presence = peer_.run->presence) presence->set_heals(peer_.host, true);
     reject(remote_);
     return false;
   }
@@ -382,9 +351,6 @@ void courier::lose() {
   if (pending_ == gone_) pending_ = 0;
   close(gone_);
   admitted_ = false;
-  if (const auto& presence = peer_.run->presence;
-      presence && presence->protocol(peer_.host) == host_protocol::v2_or_later)
-    presence->set_protocol(peer_.host, host_protocol::unknown);
   stream_.close();
   count(peer_.totals().connections_lost);
   peer_.io->to_muster(host_line{peer_.host, false, gate_.rejected_here() || gate_.rejected_there(),
@@ -438,7 +404,7 @@ void courier::open(frame came) {
   if (!what) {
     if (what.error() == frame_refusal(messages::envelope_refusal::out_of_time)) {
       dialer_.note_failure({connection_failure::clock, "is not heard: a clock has been changed"});
-      if (stream_.speaks_v2()) lose();  // only a new connection makes up for a lost frame
+      lose();  // only a new connection makes up for a lost frame
     }
     if (const auto* sealed = std::get_if<messages::envelope_refusal>(&what.error()))
       return count(counters.envelopes_refused[static_cast<std::size_t>(*sealed)]);

@@ -48,6 +48,8 @@ class courier {
   void welcome(connection_id from, const messages::greeting& said,
                const messages::agreement_pair& own, bool answer);
   void begin();
+  /// Hosts that do not meet the one with the earlier defaults learn of them in this way.
+  void announce_new_rule();
   void announce(std::string_view topic, const std::string& content);
   /// Tells the muster of the connection, and lets updates pass.
   void admit();
@@ -60,9 +62,7 @@ class courier {
   void open(frame came);
   /// Returns whether the message belongs to the handshake, or ends the connection.
   bool negotiate(const messages::dispatch& what);
-  /// `theirs`: null for an earlier release. Returns whether the connection goes on, as does the
-  /// next.
-  bool compare_settings(const messages::posting* theirs);
+  /// Returns whether the connection goes on.
   bool conclude_comparison(const input_comparison::findings& found);
   void route(messages::dispatch what);
   [[nodiscard]] bool is_sound(const messages::letter& what) const;
@@ -89,8 +89,6 @@ class courier {
   /// Until this host has closed so many rounds, the other may have restarted and lost its votes.
   std::uint64_t votes_unproven_until_ = 0;
   messages::time_point dials_back_at_{};
-  /// When a host with equal marks is taken for an earlier release, if it is still silent.
-  std::optional<messages::time_point> admits_at_;
   bool has_dialled_back_ = false;  ///< Then the other host may lack the address of this one.
   bool dials_;
   bool connecting_ = false;

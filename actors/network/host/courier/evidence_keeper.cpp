@@ -101,7 +101,6 @@ void evidence_keeper::note_alive(messages::wall_time at) {
     report_conflict(unconfirmed_.extract(unconfirmed_.begin()).mapped());
 }
 
-/// This does not count towards a ban: in earlier releases, a node that crashes signs a new list.
 void evidence_keeper::report_conflict(const std::optional<list_witness::conflict>& found) {
   if (!found) return;
   peer_.report("has signed two different shard lists for node " +

@@ -23,7 +23,6 @@ constexpr auto network_latency = std::chrono::milliseconds(1);  // nobody says h
 /// So many bytes are taken in before the other host hears of it: no small letter causes a second
 /// one. A window must hold a step and a parcel.
 constexpr std::size_t credit_step = link_meter::parcel_min;
-constexpr std::size_t v1_credit_step = 2 * messages::parcel_max;
 /// An empty credit precedes such a parcel, which shows no progress until all of it has arrived.
 constexpr std::size_t announced_parcel_min = 4 * link_meter::parcel_min;
 static_assert(credit_step + messages::parcel_max <= memory_budget::window_min);
@@ -79,8 +78,6 @@ host_stream::host_stream(const courier_context& peer,
 
 void host_stream::open(sealed_line& line) {
   line_ = &line;
-  speaks_v2_ = line.other_has(protocol_v2_capability);
-  cutter_.announce(speaks_v2_);
   assembly_.restart();
   taken_ = 0;
   fit_to_model();
@@ -101,11 +98,8 @@ bool host_stream::is_near() const {
   return local_address_ && meter_.delay() < std::chrono::milliseconds(10);
 }
 
-/// Only a host that has compared its settings is known to give credit for every step.
 bool host_stream::has_backlog(std::size_t allowed) const {
-  const auto& presence = peer_.run->presence;
-  return meter_.bytes_under_way() > 2 * credit_step + 3 * meter_.in_transit() + allowed &&
-         presence && presence->protocol(peer_.host) >= host_protocol::v3;
+  return meter_.bytes_under_way() > 2 * credit_step + 3 * meter_.in_transit() + allowed;
 }
 
 void host_stream::tell(messages::dispatch what) {
@@ -121,19 +115,18 @@ void host_stream::request_missing() {
 void host_stream::post(messages::letter what) {
   const auto* range = std::get_if<messages::update_range>(&what.what);
   if (range != nullptr && what.from.value >= peer_.run->graph->nodes()) {
-    if (is_near() || !speaks_v2_ || !cutter_.send_ahead(range->values)) return;
+    if (is_near() || !cutter_.send_ahead(range->values)) return;
     show(what);
     put_out(messages::chunk{view_of(range->values)});
     return pump();
   }
-  if (needs_v2(what.what) && !speaks_v2_) return count(peer_.totals().frames_dropped);
   // Rounds that do not wait for a host can outrun its link, and it would never catch up.
   const auto& shared = *peer_.run;
-  if (has_backlog(2 * model_bytes_of(shared) * senders_to(shared, peer_.host)) &&
+  if (has_backlog(2 * model_bytes_of(shared) * senders_to(shared, peer_.host)) && shared.presence &&
       shared.presence->gone(peer_.host))
     return count(peer_.totals().frames_dropped);
   // A peer whose deadline has passed asks again for what is merely slow.
-  if (needs_v2(what.what) && outbox_.holds(what)) return;
+  if (is_about_part(what.what) && outbox_.holds(what)) return;
   if (filter_.contradicts(what) ||
       filter_.repeats(what, meter_.bytes_sent(), meter_.bytes_arrived_max()))
     return;
@@ -210,15 +203,15 @@ void host_stream::fit_to_model() {
     own->in_transit = std::min(window, 3 * meter_.in_transit());
     own->rate = static_cast<std::uint64_t>(meter_.rate());
   }
-  queue_.set_window(speaks_v2_ ? window : std::max(window, v1_credit_step + messages::parcel_max));
+  queue_.set_window(window);
 }
 
 void host_stream::pump() {
   if (line_ == nullptr) return;
   do {
-    while (auto piece = queue_.next(speaks_v2_ ? meter_.parcel_size() : messages::parcel_max)) {
+    while (auto piece = queue_.next(meter_.parcel_size())) {
       meter_.sent(piece->bytes.size(), peer_.io->now());
-      if (speaks_v2_ && piece->bytes.size() >= announced_parcel_min) transmit_(messages::credit{});
+      if (piece->bytes.size() >= announced_parcel_min) transmit_(messages::credit{});
       transmit_(std::move(*piece));
     }
   } while (queue_.empty() && seal_next());
@@ -289,8 +282,7 @@ std::optional<frame> host_stream::take(messages::parcel piece) {
   if (auto* own = peer_.counted()) count(own->bytes_received, piece.bytes.size());
   if (taken_ >= credit_step) transmit_(messages::credit{{std::exchange(taken_, 0)}});
   pump();
-  // Earlier releases send bare chunks to any local address.
-  piece.bare = piece.bare && (is_private_ || local_address_);
+  piece.bare = piece.bare && is_private_;
   auto whole = assembly_.add(std::move(piece));
   show_transfer();
   if (whole) return *std::move(whole);

@@ -28,7 +28,6 @@ class host_stream {
   void note_round_trip(messages::duration took) { meter_.note_round_trip(took); }
   /// The connection has proved to be private, so chunks need no envelope.
   void allow_bare_chunks() { is_private_ = true; }
-  [[nodiscard]] bool speaks_v2() const { return speaks_v2_; }
 
   void post(messages::letter what);
   void tell(messages::dispatch what);
@@ -76,7 +75,6 @@ class host_stream {
   std::size_t taken_ = 0;  ///< Bytes that the other host has no credit for yet.
   bool local_address_;
   bool is_private_ = false;
-  bool speaks_v2_ = false;
   bool told_dropped_ = false;
   bool told_too_large_ = false;
 };

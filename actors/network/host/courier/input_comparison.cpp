@@ -6,7 +6,7 @@ namespace starling::actors {
 
 namespace {
 
-// Earlier releases ignore a key with a space that they lack.
+// A key with a space binds only hosts that both have it.
 constexpr const char* data_key = "compared data";
 constexpr const char* script_key = "compared script";
 constexpr const char* one_copy_key = "one copy";

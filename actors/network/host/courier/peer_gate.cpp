@@ -7,8 +7,10 @@
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/network/host/bans/guest_log_driver.hpp"
+#include "actors/network/host/bulk/protocol_version.hpp"
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/wire/admission.hpp"
+#include "actors/network/host/wire/rule_settings.hpp"
 #include "actors/network/membership/host_quorum.hpp"
 
 namespace starling::actors {
@@ -57,6 +59,8 @@ std::optional<rejection> peer_gate::judge(const messages::greeting& said, bool c
     count(counters.strangers);
     why = rejection{rejection::kind::not_attested, *std::move(veto)};
     if (why != rejected_here_) peer_.report("is rejected, its attestation failed: " + why->detail);
+  } else if (!line_->other_has(protocol_v2_capability)) {
+    why = reject_release();
   } else if (!connected && is_full()) {
     count(counters.turned_away);
     why = rejection{rejection::kind::too_many_peers};
@@ -120,16 +124,55 @@ bool peer_gate::take_rejection(const messages::dispatch& what) {
   return why.has_value();
 }
 
-bool peer_gate::has_same_marks() const {
-  return !peer_.here().is_seat() && !peer_.listed().is_seat() && mismatch_.empty() &&
-         line_->differing_sections().empty() && !line_->start_models_differ();
+rejection peer_gate::reject_release() {
+  const std::string keys = "the release, which is before 0.5.0";
+  count(peer_.totals().failures[connection_failure::settings]);
+  if (std::exchange(mismatch_, keys) != keys) {
+    peer_.report(
+        "is rejected: it runs a release before 0.5.0; upgrade all hosts to 0.5.0 first, or stop "
+        "them all and upgrade them together",
+        run_cause::host_rejected);
+    if (peer_.settings.on_mismatch) peer_.settings.on_mismatch(peer_.listed().name, keys);
+  }
+  return {rejection::kind::other_settings, "this release is before 0.5.0; upgrade it"};
+}
+
+std::string peer_gate::announcement() {
+  const auto rule = rule_settings(*peer_.run);
+  has_told_earlier_defaults_ = rule.contains(earlier_defaults_setting);
+  return inputs_->offers() + announced_settings(*peer_.settings.binding) + to_lines(rule) +
+         announced_runs();
+}
+
+bool peer_gate::has_new_rule() const {
+  return peer_.settings.binding && !has_told_earlier_defaults_ && has_earlier_defaults(*peer_.run);
+}
+
+/// A guest has no say in the rule.
+void peer_gate::follow_defaults(const setting_map& theirs) {
+  const auto& run = *peer_.run;
+  std::string values;
+  if (has_new_default(run.options, rule_key)) values = "hosts.continue_with: quorum";
+  if (has_new_default(run.options, agreed_model_key))
+    values.append(values.empty() ? "" : " and ").append("hosts.agree_on_model: false");
+  if (values.empty() || peer_.listed().is_seat() || !shows_earlier_defaults(run.options, theirs) ||
+      run.presence->has_earlier_defaults.exchange(true))
+    return;
+  peer_.report("has the defaults of release 0.5.0, so this run has " + values);
+}
+
+/// The hosts of a federated program compare their settings in its own protocol.
+bool peer_gate::accept_without_settings() {
+  if (!peer_.settings.binding || peer_.run->options.program.enabled()) return true;
+  rejected_here_ = reject_release();
+  return false;
 }
 
 std::string peer_gate::present_run() const {
   const auto& run = *peer_.run;
   if (!run.agreement || !run.counters) return {};
   const auto agreed = run.counters->run_id.load();
-  return run_label(agreed ? *agreed : run_id_of(run.agreement->settings, run.agreement->nonce),
+  return run_label(agreed ? *agreed : run_id_of(settings_of_run(run), run.agreement->nonce),
                    run.options.rounds.max);
 }
 
@@ -154,15 +197,17 @@ std::string peer_gate::refuse_finished_run(setting_map theirs) const {
          "export --format result`, and delete the checkpoint here to join a new run";
 }
 
-bool peer_gate::accept_settings(const messages::posting* theirs) {
+bool peer_gate::accept_settings(const std::string& lines) {
+  auto announced = settings_in(lines);
+  if (!announced.contains(healing_setting)) {
+    rejected_here_ = reject_release();
+    return false;
+  }
+  if (!peer_.settings.binding) return true;
   const auto& own = *peer_.settings.binding;
-  const auto keys =
-      theirs != nullptr
-          ? binding_differences(own, std::string(theirs->content.begin(), theirs->content.end()))
-          : binding_sections(own, line_->differing_sections(), line_->start_models_differ());
-  auto announced = theirs != nullptr
-                       ? settings_in(std::string(theirs->content.begin(), theirs->content.end()))
-                       : setting_map();
+  auto keys = binding_differences(own, lines);
+  if (keys.empty() && !peer_.here().is_seat() && !peer_.listed().is_seat())
+    keys = rule_difference(*peer_.run, announced);
   if (const auto why = refuse_finished_run(announced); !why.empty()) {
     if (std::exchange(mismatch_, why) != why) peer_.report(why, run_cause::host_rejected);
     rejected_here_ = rejection{rejection::kind::other_settings};
@@ -170,7 +215,8 @@ bool peer_gate::accept_settings(const messages::posting* theirs) {
   }
   const bool is_news = std::exchange(mismatch_, keys) != keys;
   other_list_.clear();
-  if (own.contains(host_list_setting) && announced[host_list_setting] != own.at(host_list_setting))
+  if (own.contains(host_list_setting) && announced.contains(host_list_setting) &&
+      announced[host_list_setting] != own.at(host_list_setting))
     other_list_ = announced[host_list_setting];
   if (!other_list_.empty()) {
     const auto number = [](const std::string& label) {
@@ -184,15 +230,20 @@ bool peer_gate::accept_settings(const messages::posting* theirs) {
     rejected_here_ = rejection{rejection::kind::other_settings};
     return false;
   }
-  if (keys.empty()) return true;
+  if (keys.empty()) {
+    follow_defaults(announced);
+    return true;
+  }
   count(peer_.totals().failures[connection_failure::settings]);
+  const auto& options = peer_.run->options;
+  const char* remedy =
+      !options.defaults.applied.empty() && shows_earlier_defaults(options, announced)
+          ? "; if it runs the same file with the defaults of release 0.5.0, state its values here"
+          : "";
   if (is_news)
-    peer_.report("is rejected, its settings differ in " + keys, run_cause::host_rejected);
+    peer_.report("is rejected, its settings differ in " + keys + remedy, run_cause::host_rejected);
   if (is_news && peer_.settings.on_mismatch) peer_.settings.on_mismatch(peer_.listed().name, keys);
-  // An earlier release knows only the first three kinds.
-  rejected_here_ = theirs != nullptr ? rejection{rejection::kind::other_settings}
-                                     : rejection{rejection::kind::not_attested,
-                                                 "its swarm file differs in " + keys};
+  rejected_here_ = rejection{rejection::kind::other_settings};
   return false;
 }
 
@@ -207,7 +258,7 @@ bool peer_gate::accept_inputs(const input_comparison::findings& found) {
   if (found.data == finding::unknown && before.data != found.data &&
       settings.sharing == data_sharing::one_copy) {
     peer_.report("does not compare its data; if it reads data.path, it needs the same copy",
-                 run_cause::older_release);
+                 run_cause::settings_differ);
   }
   has_other_data_ = found.data == finding::conflicting;
   if (!has_other_data_) return true;
@@ -216,8 +267,8 @@ bool peer_gate::accept_inputs(const input_comparison::findings& found) {
   if (before.data == found.data) return false;
   peer_.report(
       settings.sharing == data_sharing::differs
-          ? "is rejected: the hosts' data differ, and it takes them for one copy; update it if it "
-            "is of an earlier release, and begin a new run at all hosts"
+          ? "is rejected: the hosts' data differ, and it takes them for one copy; begin a new run "
+            "at all hosts"
           : "is rejected: its data differ, and the run has begun on one shared copy; "
             "give all hosts that copy, or begin a new run at all hosts",
       run_cause::host_rejected);

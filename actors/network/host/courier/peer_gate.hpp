@@ -35,10 +35,14 @@ class peer_gate {
   void offend(std::string_view how);
   /// Whether the other host rejects this one with it; any other message shows that it does not.
   bool take_rejection(const messages::dispatch& what);
-  /// Whether the greetings alone show that the hosts have the same settings.
-  [[nodiscard]] bool has_same_marks() const;
-  /// `theirs`: null for an earlier release, which sends none.
-  bool accept_settings(const messages::posting* theirs);
+  /// The lines with which this host begins a connection. It must have binding settings.
+  [[nodiscard]] std::string announcement();
+  /// Whether this host has taken the earlier defaults since its last `announcement`.
+  [[nodiscard]] bool has_new_rule() const;
+  /// Whether the other host is admitted with these announced lines.
+  bool accept_settings(const std::string& lines);
+  /// The same, if it has announced none and does not exchange calls.
+  bool accept_without_settings();
   /// A seat gets a new one with each guest.
   input_comparison& inputs() { return *inputs_; }
   /// Reports what is new among complete findings. Returns whether the other host is admitted.
@@ -49,10 +53,12 @@ class peer_gate {
   [[nodiscard]] bool has_other_settings() const { return !mismatch_.empty() || has_other_data_; }
   /// The label of the list of hosts that the other host runs, if that is another.
   [[nodiscard]] const std::string& other_list() const { return other_list_; }
-  /// The lines that follow the announced settings.
-  [[nodiscard]] std::string announced_runs() const;
 
  private:
+  /// Reports that the other host runs a release before 0.5.0.
+  rejection reject_release();
+  void follow_defaults(const setting_map& theirs);
+  [[nodiscard]] std::string announced_runs() const;
   [[nodiscard]] std::string present_run() const;
   /// Empty unless one of the two hosts has finished the run that the other continues.
   [[nodiscard]] std::string refuse_finished_run(setting_map theirs) const;
@@ -62,6 +68,7 @@ class peer_gate {
   std::optional<sealed_line> line_;
   std::optional<input_comparison> inputs_;
   input_comparison::findings reported_inputs_;
+  bool has_told_earlier_defaults_ = false;
   bool has_other_data_ = false;  ///< It is rejected for that.
   std::optional<rejection> rejected_here_;
   std::optional<rejection> rejected_there_;

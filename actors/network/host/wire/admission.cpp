@@ -13,11 +13,6 @@ namespace {
 constexpr const char* radius_setting = "the use of aggregation.radius";
 constexpr const char* fixed_radius = "fixed";
 
-bool has_fixed_radius(const setting_map& own) {
-  const auto found = own.find(radius_setting);
-  return found != own.end() && found->second == fixed_radius;
-}
-
 }  // namespace
 
 void add_radius_setting(const aggregation_options& how, setting_map& own) {
@@ -27,13 +22,7 @@ void add_radius_setting(const aggregation_options& how, setting_map& own) {
 }
 
 std::string announced_settings(const setting_map& own) {
-  return to_lines(own) + to_lines({{healing_setting, "yes"}}) +
-         (has_fixed_radius(own) ? "" : to_lines({{protocol_v4_setting, "yes"}}));
-}
-
-bool share_protocol_v4(const setting_map& own, const setting_map& theirs) {
-  return theirs.contains(radius_setting) ||
-         (!has_fixed_radius(own) && theirs.contains(protocol_v4_setting));
+  return to_lines(own) + to_lines({{healing_setting, "yes"}, {protocol_v4_setting, "yes"}});
 }
 
 std::string binding_differences(const setting_map& own, std::string_view their_lines) {
@@ -44,21 +33,6 @@ std::string binding_differences(const setting_map& own, std::string_view their_l
     return key.find(' ') != std::string::npos && !(here.contains(key) && there.contains(key));
   });
   return describe_differences(keys, here, there);
-}
-
-std::string binding_sections(const setting_map& own, std::string_view sections,
-                             bool starts_differ) {
-  std::string names = starts_differ ? "--start-from" : "";
-  const auto add = [&](std::string_view section, std::string_view name) {
-    if (sections.find(section) != std::string_view::npos)
-      names.append(names.empty() ? "" : ", ").append(name);
-  };
-  for (const char* section :
-       {"swarm", "topology", "coordination", "objective", "model", "aggregation", "server"})
-    add(section, section);
-  add("exchange", "exchange or secure_aggregation");
-  if (own.contains("privacy.epsilon")) add("strategy", "strategy or privacy");
-  return names;
 }
 
 namespace {

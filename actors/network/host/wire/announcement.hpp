@@ -6,8 +6,7 @@
 
 #include "messages/vocabulary/host_messages.hpp"
 
-// A host says what it does before it sends any `call_frame`. An earlier release counts a frame that
-// it cannot decode as an offence, but merely rejects a posting without a signature.
+// A host says what it does before it sends any `call_frame`.
 
 namespace starling::actors {
 

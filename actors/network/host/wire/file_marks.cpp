@@ -1,7 +1,5 @@
 #include "actors/network/host/wire/file_marks.hpp"
 
-#include <algorithm>
-
 #include "messages/types/content_hash.hpp"
 
 namespace starling::actors {
@@ -46,13 +44,6 @@ std::string differing_sections(std::span<const std::string> own,
 
 std::string start_mark(std::string_view fingerprint) {
   return std::string(start_prefix) + short_hash(fingerprint);
-}
-
-bool start_models_differ(std::span<const std::string> own, std::span<const std::string> theirs) {
-  const auto is_start = [](const std::string& mark) { return mark.starts_with(start_prefix); };
-  const auto mine = std::ranges::find_if(own, is_start);
-  const auto other = std::ranges::find_if(theirs, is_start);
-  return mine != own.end() && other != theirs.end() && *mine != *other;
 }
 
 }  // namespace starling::actors

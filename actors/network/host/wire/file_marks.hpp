@@ -20,7 +20,4 @@ std::string differing_sections(std::span<const std::string> own,
 /// "start.1f3a09bc": a hash of what identifies the model that a host starts from.
 std::string start_mark(std::string_view fingerprint);
 
-/// Whether both have a `start_mark`, and not the same one.
-bool start_models_differ(std::span<const std::string> own, std::span<const std::string> theirs);
-
 }  // namespace starling::actors

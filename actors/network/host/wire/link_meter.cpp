@@ -15,7 +15,6 @@ void link_meter::sent(std::size_t bytes, messages::time_point now) {
 
 bool link_meter::credited(std::uint64_t bytes, messages::time_point now) {
   constexpr auto queued_long = std::chrono::milliseconds(500);
-  prompt_credit_ = prompt_credit_ || (bytes > 0 && bytes < messages::parcel_max / 2);
   delivered_ += std::min(bytes, sent_ - delivered_);
   std::optional<parcel_record> last;
   for (; !under_way_.empty() && under_way_.front().end <= delivered_; under_way_.pop_front())
@@ -43,7 +42,7 @@ std::size_t link_meter::window() const {
   if (samples_ == 0) return memory_budget::window_min;
 
   return std::max(3 * in_transit() + static_cast<std::size_t>(rate() * slack_seconds),
-                  prompt_credit_ ? 4 * parcel_size() : memory_budget::window_min);
+                  4 * parcel_size());
 }
 
 std::size_t link_meter::in_transit() const {
@@ -51,7 +50,7 @@ std::size_t link_meter::in_transit() const {
 }
 
 std::uint64_t link_meter::bytes_arrived_max() const {
-  return delivered_ + (prompt_credit_ ? parcel_min : 2 * messages::parcel_max);
+  return delivered_ + parcel_min;
 }
 
 }  // namespace starling::actors

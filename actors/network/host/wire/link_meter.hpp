@@ -40,7 +40,7 @@ class link_meter {
   [[nodiscard]] std::size_t window() const;
   /// Whether a large parcel has been under way since before `time`.
   [[nodiscard]] bool awaits_credit_since(messages::time_point time) const {
-    return prompt_credit_ && !under_way_.empty() && under_way_.front().at <= time;
+    return !under_way_.empty() && under_way_.front().at <= time;
   }
   [[nodiscard]] std::uint64_t bytes_sent() const { return sent_; }
   [[nodiscard]] std::uint64_t bytes_under_way() const { return sent_ - delivered_; }
@@ -60,7 +60,6 @@ class link_meter {
   messages::duration delay_ = messages::duration::max();  ///< The shortest round trip.
   std::array<double, 16> rates_{};
   std::size_t samples_ = 0;
-  bool prompt_credit_ = false;  ///< Earlier releases collect half of `parcel_max` or more.
 };
 
 }  // namespace starling::actors

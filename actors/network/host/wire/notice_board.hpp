@@ -55,6 +55,8 @@ class notice_board {
   outcome hear(messages::notices said);
   /// Notes that a host has other settings; see `is_start_quorum`.
   void reject(std::size_t host) { rejected_.insert(host); }
+  /// `quorum` applies from now on.
+  void drop_majority() { terms_.majority_of.clear(); }
 
   [[nodiscard]] const messages::notices& all() const { return known_; }
   /// Numbers of those who have not spoken; none: the notices are whole, in the order of the hosts.

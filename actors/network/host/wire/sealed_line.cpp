@@ -192,12 +192,6 @@ std::string sealed_line::differing_sections() const {
   return actors::differing_sections(self_->registration.capabilities, known->capabilities);
 }
 
-bool sealed_line::start_models_differ() const {
-  const auto* known = registry_.find(other_);
-  return known != nullptr &&
-         actors::start_models_differ(self_->registration.capabilities, known->capabilities);
-}
-
 bool sealed_line::other_has(std::string_view capability) const {
   const auto* known = registry_.find(other_);
   return known != nullptr && std::ranges::count(known->capabilities, capability) > 0;

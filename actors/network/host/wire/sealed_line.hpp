@@ -59,8 +59,6 @@ class sealed_line {
 
   /// The sections in which the other host, that was met, has another swarm file: see `file_marks`.
   [[nodiscard]] std::string differing_sections() const;
-  /// Whether the other host starts from another model: see `start_mark`.
-  [[nodiscard]] bool start_models_differ() const;
   /// Whether the other host, once met, has this capability in its registration.
   [[nodiscard]] bool other_has(std::string_view capability) const;
   /// The latest time in the other host's greetings, by its own clock.

@@ -73,6 +73,8 @@ TEST_CASE("the log names the exchange once, and again when it changes") {
   actors::exchange_log log(*plan);
   CHECK(log.after({1}) == "exchange: sharded, 3 shards with 1 owner each (it saves traffic)");
   CHECK(log.after({2}) == "");
-  plan->presence->set_protocol(2, actors::host_protocol::v1);
-  CHECK(log.after({3}) == "exchange: full (host h2 does not support shards)");
+  auto krum = *actors::in_force({.rule = rule::krum{1}});
+  krum.from = {3};
+  plan->live.rules->change(krum);
+  CHECK(log.after({3}).ends_with("krum needs whole updates)"));
 }

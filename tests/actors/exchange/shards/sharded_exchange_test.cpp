@@ -173,38 +173,6 @@ TEST_CASE("nodes that exchange whole updates and nodes that shard reach the same
   }
 }
 
-TEST_CASE("a host of the first protocol version gets whole updates and owns nothing") {
-  const setting s{.rule = rule::trimmed_mean{1}, .nodes_per_host = 1};
-  const auto plan = mesh_plan(s);
-  plan->presence->set_protocol(4, actors::host_protocol::v1);
-  swarm all(plan, shuffled(6));
-  all.replan(4, mesh_plan(s, shard_mode::off));
-  run_through(all);
-  check_equal_to_full(all, s);
-  for (const auto& l : all.sent) {
-    if (l.to.value == 4) CHECK(std::holds_alternative<messages::model_update>(l.what));
-  }
-}
-
-TEST_CASE("auto returns to the full exchange when a host of the first protocol version appears") {
-  const setting s{.nodes = 4,
-                  .rounds = 3,
-                  .size = actors::sharded_bytes_min / sizeof(float),
-                  .nodes_per_host = 1};
-  const auto plan = mesh_plan(s, shard_mode::automatic);
-  swarm all(plan);
-  all.start();
-  REQUIRE(all.run([&] { return all.closed(0, 1); }));
-  plan->presence->set_protocol(3, actors::host_protocol::v1);
-  all.stop(3);
-  all.replan(3, mesh_plan(s, shard_mode::off));
-  all.start(3);
-  REQUIRE(all.run());
-  CHECK(plan->counters->sharded_rounds < 2 * s.nodes);
-  CHECK(plan->counters->sharded_rounds > 0);
-  for (std::uint32_t id = 0; id < 3; ++id) CHECK(closing(all, id, 3).accepted == 4);
-}
-
 TEST_CASE("a rule that needs whole updates takes over from its round on") {
   const setting s{};
   const auto changed = [&](shard_mode mode) {

@@ -3,7 +3,6 @@
 #include <doctest/doctest.h>
 
 #include "actors/network/agreement/record_choice.hpp"
-#include "tests/actors/small_swarm.hpp"
 
 using namespace starling;
 
@@ -26,15 +25,4 @@ TEST_CASE("record choice: another model may be twice as far as own training has 
   CHECK_FALSE(actors::is_within_reach(point(19.5F), point(11), point(10), 0.25));
   CHECK(actors::is_within_reach(point(33), point(11), {}, 1));
   CHECK_FALSE(actors::is_within_reach(point(10), {}, point(10), 1));
-}
-
-TEST_CASE("record choice: the sites below an aggregator of an older release are uncounted") {
-  const auto run = small_swarm::plan_of(topology::hierarchical{2, 2}, 4, 1);
-  std::vector<host_options> hosts{{"a", "", 2}, {"b", "", 1}, {"c", "", 1}};
-  hosts[1].role = hosts[2].role = host_role::aggregator;  // b for a, and c for b and c
-  run->home = std::make_shared<actors::residence>(hosts, 0, 4, run->graph->aggregators());
-  std::vector<site_record> sites(3, {.state = "finished"});
-  CHECK(actors::uncounted_sites(*run, sites) == std::vector{false, false, false});
-  sites[1].state = "older release";
-  CHECK(actors::uncounted_sites(*run, sites) == std::vector{true, false, false});
 }

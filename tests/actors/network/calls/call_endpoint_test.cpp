@@ -12,7 +12,6 @@ namespace {
 
 TEST_CASE("an endpoint sends no frame to a host that has not announced the same activity") {
   scripted_endpoint endpoint(hosts_with({1, 1}), 1);
-  CHECK(endpoint.step(call_event::connected{1}, {}).frames.empty());
   CHECK(endpoint.step(local_message(messages::call_kind::request, 1, 1), {}).frames.empty());
   CHECK(endpoint.step(call_event::frame{1, {.session = 5}}, {}).frames.empty());
   CHECK_FALSE(endpoint.next_deadline());

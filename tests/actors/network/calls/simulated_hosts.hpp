@@ -49,7 +49,6 @@ class simulated_hosts {
   void connect(std::size_t a, std::size_t b) {
     for (const auto& [from, to] : {std::pair{a, b}, {b, a}}) {
       lines_.insert({from, to});
-      step(from, call_event::connected{to});
       step(from, call_event::announced{to});
     }
   }

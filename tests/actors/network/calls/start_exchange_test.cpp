@@ -161,10 +161,9 @@ TEST_CASE("hosts that take no part in the start exchange are not waited for") {
     CHECK(hosts.result(1) == "of b");
     CHECK(hosts.result(2) == "of b");
   }
-  SUBCASE("nobody else takes part, and one says nothing") {
+  SUBCASE("nobody else takes part") {
     hosts.step(0, call_event::foreign{1});
-    hosts.step(0, call_event::connected{2});
-    hosts.pass(std::chrono::seconds(2));
+    hosts.step(0, call_event::foreign{2});
     CHECK(hosts.result(0) == "none");
   }
   SUBCASE("one is running") {

@@ -569,7 +569,6 @@ TEST_CASE("the last checkpoint has the agreed run id, however late the hosts hea
     p->options.hosts.list = {{"a", "", 1}, {"b", "", 1}};
     p->home = std::make_shared<actors::residence>(p->options.hosts.list, here, 2, 0);
     p->presence = std::make_shared<actors::host_presence>(2);
-    p->presence->set_protocol(1 - here, actors::host_protocol::v4);
     const auto self = identities::who(here);
     p->agreement = std::make_shared<actors::agreement_terms>(actors::agreement_terms{
         "", std::string(32, here == 0 ? 'b' : 'a'), {self, &self->keys.signing()}});

@@ -64,7 +64,7 @@ TEST_CASE("letters that carry the same tensor share it") {
 
 TEST_CASE("whatever is lost of the chunks is asked for, and then the letter is whole") {
   for (const std::vector<std::size_t>& lost :
-       {std::vector<std::size_t>{0}, {1}, {2}, {0, 2}, {0, 1, 2}}) {
+       {std::vector<std::size_t>{1}, {2}, {3}, {1, 3}, {1, 2, 3}}) {  // 0 is the announcement
     actors::bulk_sender sender(plenty);
     bulk_receiver receiver(plenty);
     const auto whole = large(elements);

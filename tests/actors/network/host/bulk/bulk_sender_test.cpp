@@ -26,6 +26,7 @@ TEST_CASE("a tensor is sent once, however many letters carry it") {
   actors::bulk_sender sender(1U << 30U);
   const auto shared = large(elements);
   const auto first = sender.cut(update(shared));
+  CHECK(std::holds_alternative<messages::tensor_announcement>(first.front()));
   CHECK(all_of<chunk>(first).size() == 2);
   const auto outlines = all_of<outline>(first);
   REQUIRE(outlines.size() == 1);

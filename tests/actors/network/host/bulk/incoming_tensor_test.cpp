@@ -20,10 +20,9 @@ using messages::tensor;
 constexpr std::size_t chunk_elements = messages::chunk_max / sizeof(float);
 constexpr std::size_t elements = 2 * chunk_elements + 5;
 
-/// Both ends of a connection between hosts of version 2.
+/// Both ends of a connection.
 struct connection {
   explicit connection(actors::cache_limits limits = {}, actors::packing how = {}) : sender(0, how) {
-    sender.announce(true);
     sender.limit_cache(limits);
     receiver.limit_cache(limits);
   }

@@ -18,11 +18,9 @@ TEST_CASE("admission: a difference names the key and both values") {
   CHECK(actors::binding_differences(own, actors::to_lines(other)).starts_with("model.stack"));
 }
 
-TEST_CASE("admission: an earlier release may differ in its strategy unless the run is private") {
-  CHECK(actors::binding_sections({}, "strategy", false).empty());
-  CHECK(actors::binding_sections({{"privacy.epsilon", "1"}}, "strategy", false) ==
-        "strategy or privacy");
-  CHECK(actors::binding_sections({}, "aggregation", true) == "--start-from, aggregation");
+TEST_CASE("admission: a host says the words that release 0.5.0 asks for") {
+  CHECK(actors::announced_settings({{"swarm.nodes", "3"}}) ==
+        "swarm.nodes: 3\nhealing 1: yes\nprotocol 4: yes\n");
 }
 
 TEST_CASE("admission: only a majority begins without the hosts that have other settings") {

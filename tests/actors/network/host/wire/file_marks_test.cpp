@@ -23,14 +23,10 @@ TEST_CASE("two files are compared by section, as far as both hosts say what they
             .empty());
 }
 
-TEST_CASE("starting models are compared only if both hosts identify theirs") {
+TEST_CASE("the mark of a starting model is no section") {
   const std::vector<std::string> none = {file_mark("model", "kind=mlp")};
   const std::vector<std::string> one = {none[0], start_mark("one")};
   const std::vector<std::string> other = {start_mark("other"), none[0]};
-  CHECK(start_models_differ(one, other));
-  CHECK(!start_models_differ(one, one));
-  CHECK(!start_models_differ(one, none));
-  CHECK(!start_models_differ(none, one));
   CHECK(differing_sections(one, other).empty());
 }
 

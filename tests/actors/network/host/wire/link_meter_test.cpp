@@ -54,10 +54,10 @@ TEST_CASE("a window follows a link that gets slower, and faster again") {
   CHECK(link.run(12.5e6, 50ms, 60s) > 0.95);
 }
 
-TEST_CASE("the window holds the credit step of an earlier release, and false credit is harmless") {
+TEST_CASE("false credit is harmless") {
   actors::link_meter meter;
   meter.sent(1 << 19, {});
   CHECK(meter.credited(~std::uint64_t{0}, messages::time_point(60s)));
-  CHECK(meter.window() == 2 << 20);
+  CHECK(meter.window() == 4 * actors::link_meter::parcel_min);
   CHECK(!meter.credited(1 << 20, messages::time_point(61s)));
 }
