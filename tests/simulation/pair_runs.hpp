@@ -73,7 +73,7 @@ inline std::string as_flags(const settings& all) {
 }
 
 /// `small_swarm_file` with these settings; none where a key does not belong to the kind that
-/// another chose.
+/// another chose. A search runs on islands unless a setting asks for a shared one.
 inline std::optional<swarm_options> options_of(settings all) {
   all.erase("clients");
   for (auto& [key, value] : all) {
@@ -81,7 +81,11 @@ inline std::optional<swarm_options> options_of(settings all) {
       value = (support::source_folder() / value).string();
     }
   }
-  return deploy::small_swarm_reader().read(all);
+  auto options = deploy::small_swarm_reader().read(all);
+  if (options && options->has_shared_search() && !options->needs_shared_search() &&
+      all.emplace("objective.shared", "false").second)
+    options = deploy::small_swarm_reader().read(all);
+  return options;
 }
 
 inline void add_clients(actors::plug_ins& own, const swarm_options& o, bool supporting) {

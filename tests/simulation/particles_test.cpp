@@ -17,6 +17,7 @@ swarm_options particles(topology::options who, std::size_t nodes, std::uint64_t 
   o.topology = std::move(who);
   o.rounds.max = rounds;
   o.evaluation.every = 10;
+  o.search.shared = false;
   return o;
 }
 

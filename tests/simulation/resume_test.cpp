@@ -297,7 +297,7 @@ TEST_CASE("resume: the stored checkpoints of versions 2 and 3 end as uninterrupt
   for (const std::string name : {"version2", "version3", "emulated"}) {
     CAPTURE(name);
     const unsigned version = name == "version2" ? 2 : 3;
-    const auto file = deploy::read_swarm_file(folder / (name + ".yaml"));
+    const auto file = deploy::read_swarm_file(folder / (name + ".yaml"), {}, default_set::stored);
     REQUIRE_MESSAGE(file, to_string(file.error()));
     const auto read =
         deploy::checkpoint_store::of(file->options)->read(folder / (name + ".checkpoint"));

@@ -70,8 +70,9 @@ TEST_CASE("what an objective throws reaches the result") {
 namespace {
 
 /// In a plain with one hole, which no drawn point hits.
-run_result search_from(std::vector<double> point, strategy::options how) {
+run_result search_from(std::vector<double> point, strategy::options how, bool shared) {
   swarm_options options;
+  options.search.shared = shared;
   options.nodes = 4;
   options.rounds.max = 3;
   options.strategy = std::move(how);
@@ -89,8 +90,11 @@ TEST_CASE("no optimizer ends worse than its starting point") {
            strategy::pso{}, strategy::cma_es{}, strategy::differential_evolution{},
            strategy::bee_colony{}, strategy::firefly{}, strategy::grey_wolf{}}) {
     CAPTURE(how.index());
-    CHECK(search_from({}, how).loss == 0);
-    CHECK(search_from({2.5, 10}, how).loss == -1);
+    for (const bool shared : {false, true}) {
+      CAPTURE(shared);
+      CHECK(search_from({}, how, shared).loss == 0);
+      CHECK(search_from({2.5, 10}, how, shared).loss == -1);
+    }
   }
 }
 
