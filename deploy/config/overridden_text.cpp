@@ -7,6 +7,7 @@
 
 #include "deploy/config/document.hpp"
 #include "deploy/config/key.hpp"
+#include "deploy/config/retired_keys.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -58,6 +59,10 @@ class stated_values {
     } else {
       values_.push_back({path, std::move(value)});
     }
+  }
+
+  void drop(std::string_view path) {
+    std::erase_if(values_, [&](const stated_value& one) { return one.path == path; });
   }
 
   /// Removes the file's keys that only the kind has which `chooser` named before.
@@ -140,8 +145,10 @@ messages::result<std::string, config_error> overridden_text(
     head += std::format("# {} is from {}.\n", one.key, one.origin);
   }
   for (const auto& one : by_rank) values.drop_other_kinds(one.key, options);
-  const auto after = values.yaml();
-  return after == before ? text : head + after;
+  if (values.yaml() == before) return text;
+  // That number is accepted only with all keys, and those of a new kind are not there.
+  if (options.defaults.named_edition == 1) values.drop(edition_path);
+  return head + values.yaml();
 }
 
 std::vector<override_value> without_local_keys(std::vector<override_value> overrides) {

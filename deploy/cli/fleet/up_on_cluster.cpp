@@ -18,6 +18,7 @@
 #include "deploy/fleet/schedulers/kubernetes_objects.hpp"
 #include "deploy/library/earlier/replaced_inputs.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
 
@@ -110,6 +111,14 @@ void check_report_folder(const fs::path& report) {
   }
 }
 
+/// An unfinished run of the same swarm keeps its own words, of which its fingerprint is made.
+std::string unfinished_text_or(std::string text, const cluster_run& run) {
+  if (!has_cluster_run(run.folder) || read_cluster_run(run.folder).is_delivered) return text;
+  auto earlier = read_whole(run.source() / "swarm.yaml");
+  if (earlier && is_same_cluster_swarm(*earlier, text)) return *std::move(earlier);
+  return text;
+}
+
 struct described_run {
   cluster_run run;
   fleet hosts{};
@@ -161,13 +170,14 @@ described_run describe_run(const std::string& file, const fs::path& report,
   if (run.engine == engine_kind::kubernetes && run.kubernetes.image.empty())
     run.kubernetes.image = swarm.script.empty() ? "starling:" STARLING_VERSION
                                                 : "starling:" STARLING_VERSION "-python";
-  auto decisive = swarm.text + shell_line(run.flags) + '\n' + run.kubernetes.claim;
+  auto text = unfinished_text_or(std::move(swarm.text), run);
+  auto decisive = text + shell_line(run.flags) + '\n' + run.kubernetes.claim;
   for (const auto& one : *code) {
     run.code.push_back(one.name);
     decisive += '\n' + one.name + ' ' + actors::sha256(one.content);
   }
   run.fingerprint = actors::sha256(decisive);
-  auto hosts = fleet_of(run, std::move(swarm.text), *std::move(code));
+  auto hosts = fleet_of(run, std::move(text), *std::move(code));
   return {std::move(run), std::move(hosts)};
 }
 

@@ -61,6 +61,8 @@ swarm_options options_of(const optimize_case& c) {
   } else {
     set("objective.name", c.function, "--function");
     set("objective.dimension", std::to_string(c.dimension), "--dimension");
+    // The budget is counted for a population on each node, which is not a star's default.
+    if (c.topology == "star") set("objective.shared", "false", "--topology");
   }
   set("topology.kind", c.topology, "--topology");
   set("evaluation.every", "0", "");

@@ -5,10 +5,12 @@
 #include <set>
 #include <sstream>
 #include <stdexcept>
+#include <tuple>
 
 #include "deploy/cli/inputs/swarm_paths.hpp"
 #include "deploy/config/defaults.hpp"
 #include "deploy/config/key.hpp"
+#include "deploy/config/retired_keys.hpp"
 #include "deploy/config/script_source.hpp"
 #include "deploy/fleet/provision/host_faults.hpp"
 #include "deploy/library/earlier/replaced_inputs.hpp"
@@ -113,7 +115,11 @@ class swarm_adapter {
     return config_error{"", 0, 0, flag, std::move(why), std::move(accepted)};
   }
   [[nodiscard]] bool states(const char* path) const { return file_.positions.contains(path); }
-  void state(const char* path) { file_.positions.try_emplace(path, origin{file_.name, 0, 0}); }
+  void state(const char* path) {
+    file_.positions.try_emplace(path, origin{file_.name, 0, 0});
+    std::erase_if(options_.defaults.applied, [path](const auto& one) { return one.key == path; });
+    mark_key_stated(options_, path);
+  }
 
   problem reject_features() {
     const auto rejected = [this](const char* path, const char* why) {
@@ -274,18 +280,14 @@ class swarm_adapter {
   }
 
   void set_defaults() {
-    auto later = options_;
-    apply_defaults(later);
+    apply_defaults(options_);  // those between hosts apply only now
     const auto set = [this](const char* path, const std::string& value) {
-      const key& one = *find_key(path);
-      if (states(path) || one.write(options_) == value) return;
-      assign_scalar(one, value, options_);
+      if (states(path)) return;
+      assign_scalar(*find_key(path), value, options_);
       state(path);
     };
-    for (const char* path : {"hosts.agree_on_model", "hosts.continue_with", "checkpoint.automatic"})
-      set(path, find_key(path)->write(later).value_or(""));
     set("hosts.start_within", "1h");
-    set("hosts.return_within", "24h");
+    set("hosts.return_within", "24h");  // also for a split model
     // The engine brings every host back, so going on without one would only lose its rounds.
     const auto& rounds = options_.rounds;
     const auto sites = std::ranges::count_if(options_.hosts.list, &host_options::is_site);
@@ -293,6 +295,7 @@ class swarm_adapter {
         sites > 1 && rounds.mode == round_mode::synchronous && options_.hosts.backup_roots.empty())
       set("hosts.minimum", std::to_string(sites));
     if (saves(options_)) file_.positions.erase("checkpoint.path");
+    file_.positions.erase(edition_path);  // edition 1 would need the keys that are left out
   }
 
   const swarm_request& request_;
@@ -334,6 +337,16 @@ messages::result<cluster_swarm, config_error> swarm_for_cluster(const swarm_requ
   auto made = swarm_adapter(request, *std::move(file)).adapt(script);
   if (made) made->command = std::move(command);
   return made;
+}
+
+bool is_same_cluster_swarm(const std::string& text, const std::string& other) {
+  const auto meaning = [](const swarm_options& o) {
+    return std::tuple(to_stable_yaml(o), o.rounds.quorum_given, o.rounds.deadline_given,
+                      o.script.steps_given);
+  };
+  const auto first = read_swarm_text(text, "swarm.yaml", "/");
+  const auto second = read_swarm_text(other, "swarm.yaml", "/");
+  return first && second && meaning(first->options) == meaning(second->options);
 }
 
 messages::result<std::string, config_error> with_addresses(

@@ -34,12 +34,15 @@ struct cluster_swarm {
   std::vector<std::string> command{};
 };
 
-/// The swarm as its hosts are to run it. Where the file does not say otherwise, they wait for each
-/// other, save by themselves and agree on one model, whatever its edition.
+/// The swarm as its hosts are to run it. Where the file does not say otherwise, they wait an hour
+/// for each other to start, and do not train without one of them.
 ///
 /// Errors: those of a swarm file; what a host would reject; what cannot run on a cluster; on Slurm,
 ///         an input that is not there.
 messages::result<cluster_swarm, config_error> swarm_for_cluster(const swarm_request& request);
+
+/// Whether two such texts give every key the same value. Release 0.5.0 also stated some defaults.
+bool is_same_cluster_swarm(const std::string& text, const std::string& other);
 
 /// Such a text with these addresses, in the order of the hosts.
 messages::result<std::string, config_error> with_addresses(

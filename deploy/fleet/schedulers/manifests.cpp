@@ -1,5 +1,6 @@
 #include "deploy/fleet/schedulers/manifests.hpp"
 
+#include <algorithm>
 #include <set>
 #include <sstream>
 #include "deploy/containers/Containerfile.hpp"
@@ -190,10 +191,13 @@ std::string fixed_host_manifests(const fleet& f, const std::string& name, const 
   const auto secret = "starling-" + name + '-' + sha256(f.swarm.name + peer).substr(0, 8);
   kubernetes_host host{"starling-" + name, secret, files, image, "/tmp"};
   // A pod may have to pull its image first.
-  if (hosts.start_within == hosts_options{}.start_within)
-    host.flags = {"--set", "hosts.start_within=10min"};
-  if (hosts.return_within == hosts_options{}.return_within)
-    host.flags.insert(host.flags.end(), {"--set", "hosts.return_within=10min"});
+  const auto wait_for_pods = [&](const std::string& key, std::chrono::microseconds within) {
+    if (within < std::chrono::minutes(10) &&
+        !std::ranges::contains(f.swarm.defaults.stated_keys, key))
+      host.flags.insert(host.flags.end(), {"--set", key + "=10min"});
+  };
+  wait_for_pods("hosts.start_within", hosts.start_within);
+  wait_for_pods("hosts.return_within", hosts.return_within);
   host.restarts_max = f.restarts_max;
   host.final_statuses = {2};
   constexpr std::size_t label_max = 63;

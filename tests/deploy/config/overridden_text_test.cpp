@@ -10,6 +10,7 @@
 #include "deploy/config/swarm_file.hpp"
 
 using namespace starling::deploy;
+using starling::default_set;
 
 namespace {
 
@@ -72,6 +73,14 @@ TEST_CASE("an overridden text loses the keys of a replaced kind") {
   const auto text =
       stated("topology: {kind: gossip, fanout: 3}\n", variables({{"topology.kind", "ring"}}));
   CHECK(text.ends_with("topology:\n  kind: ring\n"));
+}
+
+TEST_CASE("a file that an earlier release has printed can get another kind") {
+  const auto earlier = read_swarm_text("topology: {kind: ring}", "", ".", {}, default_set::stored);
+  REQUIRE(earlier);
+  const auto printed = to_yaml(earlier->options);
+  REQUIRE(printed.contains("edition: 1"));
+  CHECK(stated(printed, variables({{"topology.kind", "gossip"}})).contains("kind: gossip"));
 }
 
 TEST_CASE("in an overridden text a flag wins over a variable, in any order") {

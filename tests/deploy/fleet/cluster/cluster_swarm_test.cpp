@@ -49,6 +49,30 @@ TEST_CASE_FIXTURE(swarm_folder, "nodes are dealt to hosts that wait for each oth
   CHECK(swarm_identity(placed->options) == swarm_identity(made->options));
 }
 
+TEST_CASE_FIXTURE(swarm_folder, "the text that release 0.5.0 gave the hosts is the same swarm") {
+  const std::string earlier = R"(swarm.nodes: 2
+topology.kind: ring
+checkpoint.automatic: true
+hosts:
+  list: [{name: host1, address: "host-0.invalid:7600", nodes: 1},
+         {name: host2, address: "host-1.invalid:7600", nodes: 1}]
+  minimum: 2
+  agree_on_model: true
+  prefer_swarm_model: true
+  continue_with: majority
+  start_within: 1h
+  return_within: 24h
+)";
+  const std::string file = "topology: {kind: ring}\n";
+  const auto made = adapt(file, on_hosts("2"));
+  REQUIRE(made);
+  CHECK(made->options.hosts.return_within == std::chrono::hours(24));
+  CHECK(made->text != earlier);
+  CHECK(is_same_cluster_swarm(earlier, made->text));
+  CHECK_FALSE(
+      is_same_cluster_swarm(earlier, adapt(file + "rounds: {max: 7}", on_hosts("2"))->text));
+}
+
 TEST_CASE_FIXTURE(swarm_folder, "what the file says of failures holds on a cluster") {
   const auto made =
       adapt("rounds: {quorum: 0.6}\nhosts: {return_within: 5min}\n", on_hosts("a,b,c"));
@@ -66,6 +90,8 @@ TEST_CASE_FIXTURE(swarm_folder,
   const auto made = adapt(own_tables, on_hosts("2"));
   REQUIRE(made);
   CHECK(made->options.hosts.list[0].name == "St_Mary");
+  CHECK(made->options.nodes == 2);
+  CHECK(adapt(own_tables, on_hosts("west"))->options.nodes == 1);
   CHECK(error(own_tables, on_hosts("3")).find("{host}.csv matches 2 of them") != std::string::npos);
   CHECK(error(own_tables, on_hosts("west,east")).ends_with("sites/east.csv: no such file"));
 }
