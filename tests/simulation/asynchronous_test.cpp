@@ -16,6 +16,7 @@ swarm_options with_slow_node(topology::options who, std::uint64_t seed) {
   o.rounds.mode = round_mode::asynchronous;
   o.rounds.max = 40;
   o.rounds.deadline = 2s;
+  o.rounds.deadline_given = true;
   o.rounds.quorum = 0.9;
   o.emulate.latency = 5ms;
   o.faults.work = 20ms;
