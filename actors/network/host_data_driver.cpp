@@ -315,7 +315,6 @@ result<host_data, no_host_data> compare_declared_data(const std::shared_ptr<cons
                                 " has other inputs or classes, or does not train privately: all "
                                 "need the same privacy.columns and privacy.classes"}};
   }
-  if (auto wrong = compare_readers(*shared, **said, own, examples->remarks)) return failure{*wrong};
   add_other_hosts(*examples, hosts, here);
   return host_data{*std::move(examples), *std::move(said)};
 }

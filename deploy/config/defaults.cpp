@@ -185,12 +185,14 @@ constexpr std::array default_rows{
                 "The nodes of `hosts.list`; or for a table, one for each file, unless keys such as "
                 "`data.partition` divide a single one",
                 counted_nodes},
-    forced({"data.reader", "3", learns_from_table, "For a table"}),
-    default_row{"data.test_fraction", "0.1", learns_from_table, "For a table"},
+    forced({"data.reader", "3", trains_on_table,
+            "In any training on a table or on sentences, also in place of `auto`"}),
+    default_row{"data.test_fraction", "0.1", may_choose_split, "For a table, also with boards"},
     default_row{"data.validation_fraction", "0.1", may_validate,
-                "For a table, without personal models"},
+                "For a table, also with boards; without personal models"},
     default_row{"data.detect_regression", "true", may_detect_regression,
-                "For a table, unless `data.regression` is set or the model is `softmax`"},
+                "For a table, also with boards or a search over `training_loss`, unless "
+                "`data.regression` is set or the model is `softmax`"},
     default_row{"topology.kind", "mesh or star", may_choose_topology,
                 "For a table in synchronous rounds: a mesh of up to 16 nodes, or else a star",
                 topology_for_table},
@@ -353,7 +355,8 @@ section shows.
 - A federation's plan gets the values when it is submitted, so stewards see them. It gets only keys
   that a plan may set, and thus none of `hosts`.
 - `data.path` or `data.label` without `data.kind` means a table. *For a table* means that the
-  library's learners train on one, without privacy or boards.
+  library's learners train on one, without privacy or boards. With `--start-from` and a model of
+  table reader 1 or 2, the keys of `data` and `model` keep the defaults of their sections.
 - *Between hosts* means a run with `hosts.list`, other than a federated program, a split model, or
   nodes that only answer a coordinator's requests.
 

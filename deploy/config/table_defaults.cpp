@@ -5,6 +5,7 @@
 
 #include "deploy/config/combinations.hpp"
 #include "optimizers/core/data/member_paths.hpp"
+#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
 
 namespace starling::deploy {
@@ -26,13 +27,61 @@ const dataset::csv& table_in(const swarm_options& o) {
   return std::get<dataset::csv>(o.data);
 }
 
+bool is_current(const swarm_options& o) {
+  return o.defaults.set == default_set::current;
+}
+
+/// The library makes examples of a table, by a schema that its rows decide.
+bool makes_examples(const swarm_options& o, swarm_use use) {
+  return std::holds_alternative<dataset::csv>(o.data) && !o.own.contains("data") && !use.own_data &&
+         use.has_rounds && !use.searches && !o.program.enabled() && !o.script.enabled() &&
+         !o.split.enabled() && !o.privacy.enabled();
+}
+
+bool has_gradient_learners(const swarm_options& o) {
+  return std::holds_alternative<objective::none>(o.objective) &&
+         optimizers::local_optimizer(o.strategy);
+}
+
+/// The model that such a run continues had the base values, unless its file named edition 2.
+bool keeps_stored_model(const swarm_options& o) {
+  return is_current(o) && o.defaults.named_edition != 2 && has_earlier_reader(o);
+}
+
+/// Release 0.5.0 had no defaults for a table with boards, or in a search.
+bool is_new_on_table(const swarm_options& o, swarm_use use) {
+  return is_current(o) && makes_examples(o, use) && !has_earlier_reader(o);
+}
+
 }  // namespace
 
+reader_version stated_reader(const swarm_options& o) {
+  const auto reader = optimizers::reader_of(o.data);
+  const bool is_default =
+      reader == reader_version::v3 &&
+      std::ranges::contains(o.defaults.applied, "data.reader", &applied_default::key);
+  return is_default ? reader_version::unspecified : reader;
+}
+
+bool has_earlier_reader(const swarm_options& o) {
+  const auto reader = optimizers::reader_of(o.data);
+  return reader == reader_version::v1 || reader == reader_version::v2;
+}
+
 bool learns_from_table(const swarm_options& o, swarm_use use) {
-  return std::holds_alternative<dataset::csv>(o.data) && !o.own.contains("data") && !use.own_data &&
-         use.has_rounds && !use.searches && std::holds_alternative<objective::none>(o.objective) &&
-         optimizers::local_optimizer(o.strategy) && !o.program.enabled() && !o.script.enabled() &&
-         !o.split.enabled() && !o.privacy.enabled() && o.radio.agents.empty();
+  return makes_examples(o, use) && has_gradient_learners(o) && o.radio.agents.empty();
+}
+
+bool trains_on_table(const swarm_options& o, swarm_use use) {
+  if (!is_current(o)) return learns_from_table(o, use);
+  const bool is_table = std::holds_alternative<dataset::csv>(o.data) ||
+                        std::holds_alternative<dataset::sentences>(o.data);
+  return is_table && use.has_rounds && !o.program.enabled();
+}
+
+bool may_choose_split(const swarm_options& o, swarm_use use) {
+  if (learns_from_table(o, use)) return !keeps_stored_model(o);
+  return is_new_on_table(o, use) && has_gradient_learners(o);
 }
 
 bool may_count_nodes(const swarm_options& o, swarm_use use) {
@@ -61,14 +110,16 @@ std::string counted_nodes(const swarm_options& o) {
 }
 
 bool may_validate(const swarm_options& o, swarm_use use) {
-  if (!learns_from_table(o, use)) return false;
+  if (!may_choose_split(o, use)) return false;
   const auto how = optimizers::local_optimizer(o.strategy);
   const auto& work = optimizers::work_of(*how);
   return work.personal.empty() && work.ditto == 0 && table_in(o).test_fraction < 0.8;
 }
 
 bool may_detect_regression(const swarm_options& o, swarm_use use) {
-  return learns_from_table(o, use) && !states_key(o, "data.regression") &&
+  const bool searches_weights =
+      is_new_on_table(o, use) && std::holds_alternative<objective::training_loss>(o.objective);
+  return (may_choose_split(o, use) || searches_weights) && !states_key(o, "data.regression") &&
          !table_in(o).regression && !std::holds_alternative<model::softmax>(o.model);
 }
 
@@ -84,7 +135,7 @@ std::string topology_for_table(const swarm_options& o) {
 }
 
 bool may_choose_layers(const swarm_options& o, swarm_use use) {
-  return learns_from_table(o, use) && has_small_model(o, use) &&
+  return learns_from_table(o, use) && has_small_model(o, use) && !keeps_stored_model(o) &&
          std::holds_alternative<model::mlp>(o.model);
 }
 

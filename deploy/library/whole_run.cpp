@@ -28,13 +28,13 @@
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/extension/start_inputs.hpp"
 #include "deploy/library/model_record.hpp"
+#include "deploy/library/resume/stored_reader.hpp"
 #include "deploy/library/resume/unfinished_run.hpp"
 #include "deploy/library/start_point.hpp"
 #include "deploy/library/state/checkpoint_writer_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/reputation_file.hpp"
-#include "deploy/library/stored_schema.hpp"
 #include "deploy/report/diagnosis/agent_warnings.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/members/record_json.hpp"
@@ -140,6 +140,7 @@ void add_earlier_rounds(const run_result& earlier, run_result& into) {
 swarm_options with_start(swarm_options options, const actors::plug_ins& own,
                          const run_wishes& wishes) {
   if (!wishes.start_from || options.script.enabled()) return options;
+  options = with_start_reader(std::move(options), own, wishes);
   if (!searches(options, own))
     return modules().with_start_model(std::move(options), wishes.start_from);
   if (!options.start_point.empty())
@@ -210,13 +211,8 @@ void whole_run::prepare_training(actors::plug_ins own) {
     });
   }
   const auto recorded = resume(own);
+  choose_reader(own);
   const bool starts_from_model = wishes_.start_from && !searches(options_, own);
-  if (starts_from_model && !own.resumed && !own.data) {
-    adopt_reader(
-        modules().reader_of_start(*wishes_.start_from, options_,
-                                  wishes_.host ? std::filesystem::path(wishes_.host->data) : ""));
-    adopt_schema(modules().notes_of_model(*wishes_.start_from), "--start-from", options_, wishes_);
-  }
   if (starts_from_model) modules().start_from_model(*wishes_.start_from, options_, own);
   if (wishes_.host && !wishes_.resume) {
     wishes_.host->start_fingerprint =

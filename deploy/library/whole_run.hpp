@@ -91,6 +91,8 @@ class whole_run {
   data_names resume(actors::plug_ins& own);
   /// The rest of `resume`, once the checkpoint is known to fit.
   void continue_from(actors::checkpoint saved, const data_names& recorded, actors::plug_ins& own);
+  /// After `resume`: takes the reader and schema of a starting model, or checks a new run's reader.
+  void choose_reader(const actors::plug_ins& own);
   /// Reads tables as a checkpoint or a starting model has, unless `stored` is unspecified.
   void adopt_reader(reader_version stored);
   void check_and_record_names(const data_names& recorded);

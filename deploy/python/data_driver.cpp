@@ -35,7 +35,7 @@ object load_data(const object& arguments) {
 }
 
 object read_table(const object& arguments) {
-  const deploy::table_source source{{.path = arguments[0].as_text()}};
+  const deploy::table_source source{{.path = arguments[0].as_text(), .reader = reader_version::v3}};
   const auto table = [&source] {
     const gil_release unlocked;
     return deploy::read_script_table(source);

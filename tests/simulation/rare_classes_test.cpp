@@ -31,6 +31,7 @@ swarm: {nodes: 3}
 topology: {kind: mesh}
 rounds: {max: 15}
 model: {kind: softmax}
+strategy: {kind: sgd}
 data: {kind: csv, path: rare.csv, test_fraction: 0.5}
 )"),
                             sets);
@@ -66,8 +67,10 @@ TEST_CASE("a threshold finds a rare class with the same model, and the accuracy 
   CHECK(low.model_hash == plain.model_hash);
   CHECK(recall_of_rare_class(low) > 0.5);
   const auto& labels = low.held_out->labels;
+  const auto examples = static_cast<double>(labels[0].examples + labels[1].examples);
+  CHECK(std::abs(examples - 1'000) < 90);  // four standard deviations of a split by hashes
   CHECK(low.accuracy ==
-        doctest::Approx(static_cast<double>(labels[0].right + labels[1].right) / 1'000));
+        doctest::Approx(static_cast<double>(labels[0].right + labels[1].right) / examples));
 }
 
 TEST_CASE("a threshold needs to know its class, and weights need theirs to exist") {

@@ -3,6 +3,7 @@
 #include <functional>
 #include <sstream>
 
+#include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/learning.hpp"
@@ -195,6 +196,7 @@ std::shared_ptr<const optimizers::objective> objective_of(prepared& out, const p
   const auto& o = out.run.options;
   if (const auto* loss = std::get_if<objective::training_loss>(&o.objective)) {
     out.data = load_data(o, own);
+    note_schema(out.run, out.data);
     out.learned = model_for(o, own, out.data);
     const auto& data = out.data;
     out.run.evaluate =

@@ -104,10 +104,9 @@ void add_table(std::vector<key>& all) {
                                                  {"1", reader_version::v1},
                                                  {"2", reader_version::v2},
                                                  {"3", reader_version::v3}}),
-                         "The version of the rules by which a table is read: 1 up to release "
-                         "0.3.0, then 2, and 3 with a typed schema. "
-                         "`auto` is 2, unless the table or another key needs 3. A model or "
-                         "checkpoint that records its reader keeps it.",
+                         "The version of the rules by which a table is read. A new training takes "
+                         "3, and a federated program 2. A model or checkpoint keeps the one that "
+                         "it records; name 1 or 2 for one of release 0.4.0 or earlier.",
                          member, [](auto& d) -> decltype(&d.reader) { return &d.reader; }));
 }
 
@@ -115,8 +114,8 @@ void add_table_split(std::vector<key>& all) {
   constexpr auto member = &swarm_options::data;
   all.push_back(held_key(
       {"data.group", set_by::anybody, hold::on_resume, scope::training}, text(256, true),
-      "The column whose rows are held out together, such as a patient's number. If empty, reader 3 "
-      "takes one that is named like an identifier and repeats.",
+      "The column whose rows are held out together, such as a patient's number. If empty, it is "
+      "one that is named like an identifier and repeats.",
       member, [](auto& d) -> decltype(&d.group) { return &d.group; }));
   all.push_back(held_key(
       {"data.validation_fraction", set_by::anybody, hold::on_resume, scope::training},

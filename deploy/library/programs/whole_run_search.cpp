@@ -16,6 +16,7 @@ void whole_run::prepare_search(actors::plug_ins own) {
     throw invalid_swarm("--data", "all hosts of a search evaluate the same objective");
   own = plug_ins_for(options_, std::move(own));
   resume(own);
+  choose_reader(own);
   reject_other_settings();
   services_.push_back(modules().prepare_search(state_, own, checkpoints_));
   check_combinations(own);

@@ -9,7 +9,10 @@
 #include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
 #include "actors/core/identity/run_identity.hpp"
+#include "deploy/config/table_defaults.hpp"
+#include "deploy/library/resume/stored_reader.hpp"
 #include "deploy/library/resume/unfinished_run.hpp"
+#include "deploy/library/service/registry.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/model_fingerprints.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
@@ -113,7 +116,10 @@ data_names whole_run::resume(actors::plug_ins& own) {
   if (!read) {
     // A run that began with another reading of its data goes on with that, or its numbers would
     // change.
-    for (auto& earlier : earlier_readings(options_)) {
+    auto readings = earlier_readings(options_);
+    if (optimizers::reader_of(options_.data) == reader_version::v3)
+      readings.push_back({with_earlier_reader(options_, use_of_swarm(own)), ""});
+    for (auto& earlier : readings) {
       auto store = checkpoint_store::of(earlier.options);
       auto as_begun = store ? store->read(*wishes_.resume, &recorded) : read;
       if (!as_begun) continue;
@@ -207,10 +213,17 @@ std::string whole_run::compare_inputs(const actors::checkpoint& saved) const {
   return {};
 }
 
+void whole_run::choose_reader(const actors::plug_ins& own) {
+  if (own.resumed) return;
+  reject_earlier_reader(options_, wishes_);
+  if (!continues_table_model(options_, own, wishes_)) return;
+  adopt_reader(reader_of_start_model(options_, wishes_));
+  adopt_schema(modules().notes_of_model(*wishes_.start_from), "--start-from", options_, wishes_);
+}
+
 void whole_run::adopt_reader(reader_version stored) {
   if (stored == reader_version::unspecified) return;
-  tell(run_news::kind::warning,
-       optimizers::ignored_reader_warning(stored, optimizers::reader_of(options_.data)),
+  tell(run_news::kind::warning, optimizers::ignored_reader_warning(stored, stated_reader(options_)),
        {run_cause::model_warning});
   optimizers::set_reader(options_.data, stored);
 }

@@ -1,6 +1,7 @@
 #include "deploy/modules/inference/start_reader.hpp"
 
 #include "actors/core/task/learning.hpp"
+#include "deploy/config/table_defaults.hpp"
 #include "deploy/library/extension/start_model.hpp"
 #include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/datasets/columns/reader_comparison.hpp"
@@ -29,18 +30,27 @@ std::vector<optimizers::member_table> local_tables(const swarm_options& options,
 
 reader_version reader_of_start(const std::filesystem::path& path, const swarm_options& options,
                                const std::filesystem::path& own_table) {
-  if (const auto notes = notes_of_model(path); notes.contains(optimizers::reader_key)) {
+  const auto notes = notes_of_model(path);
+  if (notes.contains(optimizers::reader_key)) {
     const auto recorded = optimizers::parse_reader(notes.at(optimizers::reader_key));
     if (!recorded) throw invalid_swarm("--start-from", path.string() + ": " + recorded.error());
     return *recorded;
   }
-  const auto given = optimizers::reader_of(options.data);
+  if (const auto given = stated_reader(options); given != reader_version::unspecified) return given;
   const auto* table = std::get_if<dataset::csv>(&options.data);
-  if (table == nullptr || given != reader_version::unspecified) return given;
+  auto if_alike = reader_version::unspecified;
+  if (options.defaults.set == default_set::current) {
+    // A model that names what it has learned from, and no reader, is older than reader 3.
+    const bool is_sentences = std::holds_alternative<dataset::sentences>(options.data);
+    if (!notes.contains(is_sentences ? "classes" : "inputs")) return reader_version::unspecified;
+    if_alike = reader_version::v2;
+  }
+  if (table == nullptr) return if_alike;
   for (const auto& site : local_tables(options, table->path, own_table)) {
     optimizers::examples_source from{.file = site.path.string(), .written = *table};
     from.written.path = site.path;
     from.written.columns.clear();
+    from.written.reader = reader_version::unspecified;
     // In a private run, no row may decide how the others are read.
     if (const auto model = optimizers::read_trained_model(path);
         model && !options.privacy.enabled()) {
@@ -53,7 +63,7 @@ reader_version reader_of_start(const std::filesystem::path& path, const swarm_op
     throw invalid_swarm("--start-from", optimizers::unknown_reader_error(path.string(), *column),
                         optimizers::unknown_reader_cause());
   }
-  return given;
+  return if_alike;
 }
 
 }  // namespace starling::deploy

@@ -32,6 +32,7 @@ table_source source_at_site(const std::filesystem::path& file) {
 /// Its path is empty unless the settings name a table.
 table_source source_of_process(const swarm_options& options, const run_wishes& wishes) {
   table_source source;
+  if (options.defaults.set == default_set::current) source.options.reader = reader_version::v3;
   if (const auto* table = std::get_if<dataset::csv>(&options.data)) source.options = *table;
   if (!wishes.host) return source;
   for (const auto& host : options.hosts.list) {

@@ -101,8 +101,13 @@ optimizers::column_table open_site_table(const object& source) {
     return *std::move(table);
   };
   dataset::csv format;
-  if (!source[2].is_none())
-    format = std::get<dataset::csv>(read_options(source[2].as_text(), "").options.data);
+  if (!source[2].is_none()) {
+    // The conditional defaults, such as the reader, are those of a training.
+    const auto file =
+        deploy::read_swarm_text(source[2].as_text(), "", ".", {}, default_set::stored);
+    if (!file) throw deploy::config_exception(file.error(), message_of(file.error()));
+    format = std::get<dataset::csv>(file->options.data);
+  }
   format.path = source[0].as_text();
   for (const auto& column : format.columns) {
     if (column.what == dataset::column::use::number) continue;

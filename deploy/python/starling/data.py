@@ -31,7 +31,7 @@ def load_data(kind: str = "digits", seed: int = 7, **section: Any
         **section: Other keys of the section `data`, such as `path` or `test_fraction`.
 
     Returns:
-        The training examples and the held-out ones.
+        The training examples, among them the validation rows of a table, and the held-out ones.
 
     Raises:
         TypeError: A keyword is unknown. The exception is also a ValueError.
@@ -43,7 +43,8 @@ def load_data(kind: str = "digits", seed: int = 7, **section: Any
         >>> train.inputs.shape, test.targets.shape
         ((80, 8, 8), (20,))
     """
-    text = to_text({"seed": seed, "data": {"kind": kind, **section}}, beside_file=False)
+    keys = {"validation_fraction": 0} if kind == "csv" else {}
+    text = to_text({"seed": seed, "data": {"kind": kind, **keys, **section}}, beside_file=False)
     with keywords_of("load_data", ("kind", "seed"), "data", section, ("partition",)):
         train, test = _native.load_data(text)
     return Examples(*train), Examples(*(test or [one[:0] for one in train]))

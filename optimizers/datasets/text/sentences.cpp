@@ -9,6 +9,7 @@
 #include "optimizers/core/data/input_file.hpp"
 #include "optimizers/core/data/split.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/datasets/declared/row_draws.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
@@ -109,6 +110,17 @@ data_error fault_in(const starling::dataset::sentences& options, const table_fau
   return {options.path.string(), fault.line, fault.expected, fault.found, data_error::place::line};
 }
 
+result<data_split, data_error> split_sentences(const dataset& all,
+                                               const starling::dataset::sentences& options,
+                                               std::uint64_t seed) {
+  if (options.reader == reader_version::v3) {
+    auto halves = split_by_row(all, options.test_fraction, seed);
+    // The hashes of a handful of rows may all fall on one side.
+    if (halves.train->size() > 0 && halves.test->size() > 0) return halves;
+  }
+  return split(all, options.test_fraction, seed);
+}
+
 }  // namespace
 
 result<dataset, data_error> read_sentences(std::string bytes,
@@ -155,7 +167,7 @@ result<data_split, data_error> load_sentences(const starling::dataset::sentences
   if (!all) return failure{all.error()};
   const std::string where = " classes in '" + all->target_name + "'";
   if (all->classes < 2) return failure{fault_in(options, {0, "two or more" + where, "one"})};
-  auto out = split(*all, options.test_fraction, seed);
+  auto out = split_sentences(*all, options, seed);
   if (!out) return out;
   out->remarks.push_back("read " + all->name + ": " + std::to_string(all->size()) +
                          " texts; learns the " + std::to_string(all->classes) + where);

@@ -19,7 +19,8 @@ messages::result<dataset, data_error> read_sentences(std::string bytes,
                                                      const starling::dataset::sentences& options,
                                                      bool or_unlabelled = false);
 
-/// The same from its file, split by the seed. Errors: also fewer than two classes.
+/// The same from its file. Reader 3 holds out a row by a hash of it and the seed, and the others
+/// by its position. Errors: also fewer than two classes.
 messages::result<data_split, data_error> load_sentences(const starling::dataset::sentences& options,
                                                         std::uint64_t seed);
 

@@ -177,7 +177,7 @@ void note_departures(std::span<const site_profile> sites, const starling::datase
       const bool has_levels = column.type == column_type::category;
       remarks.push_back(attributed(
           causes, {has_levels ? run_cause::undeclared_level : run_cause::units_differ, column.name},
-          site.site + ": " + quoted_cell(column.name) + ' ' + text));
+          (site.site.empty() ? "" : site.site + ": ") + quoted_cell(column.name) + ' ' + text));
     }
   }
   const auto ignore = [&](const char* key) {

@@ -39,6 +39,7 @@ swarm: {nodes: 2, seed: 3}
 topology: {kind: mesh}
 rounds: {max: 5}
 model: {kind: mlp, layers: [auto, 4, auto]}
+strategy: {kind: sgd}
 data: {kind: csv, path: "{host}.csv", regression: true, test_fraction: 0.25, columns: [price: 0.01]}
 hosts:
   list:
@@ -67,8 +68,8 @@ TEST_CASE("a saved model gives each site's figure again on the rows that the run
     REQUIRE(read);
     CHECK(read->warnings.empty());
     const auto held_out = read->held_out.value_or(optimizers::held_out_rows());
-    CHECK(held_out.site == site.name);
-    REQUIRE(held_out.rows.size() == 10);
+    REQUIRE(site.examples > 0);
+    REQUIRE(held_out.rows.size() == site.examples);
     const auto figures =
         judge(model.details(), optimizers::only_rows(read->examples, held_out.rows)).figures;
     CHECK(figures->rmse == doctest::Approx(site.rmse).epsilon(1e-6));

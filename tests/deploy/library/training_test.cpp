@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "deploy/config/swarm_file.hpp"
 #include "deploy/library/starling.hpp"
 #include "tests/support/scratch_folder.hpp"
 
@@ -212,30 +213,54 @@ TEST_CASE("training: the library refuses what a swarm file refuses") {
   CHECK(key_of_refusal(with({.work = {.batch = 0}})) == "strategy.batch");
 }
 
-TEST_CASE("training: a table with other columns or classes does not resume") {
+namespace {
+
+/// Writes the table anew. With `default_set::stored`, reader 2 reads it.
+training on_table(const fs::path& folder, default_set set, const char* header,
+                  const char* second_class) {
+  std::ofstream table(folder / "table.csv");
+  table << header << '\n';
+  for (int i = 0; i < 40; ++i)
+    table << i % 7 << ".5," << i % 5 << ".25," << (i % 2 == 0 ? "ash" : second_class) << '\n';
+  const auto file = deploy::read_swarm_text(
+      "swarm: {nodes: 4}\ntopology: {kind: ring}\nrounds: {max: 4}\nmodel: {kind: softmax}\n"
+      "strategy: {kind: sgd}\ndata: {kind: csv, path: table.csv}\n",
+      "swarm.yaml", folder, {}, set);
+  return training(file.value().options, {}, {}).virtual_time();
+}
+
+}  // namespace
+
+TEST_CASE("training: a table resumes by the schema of its checkpoint, which needs its columns") {
   const support::scratch_folder folder;
-  const auto& here = folder.path();
-  const auto on_table = [&here](const char* header, const char* second_class) {
-    std::ofstream table(here / "table.csv");
-    table << header << '\n';
-    for (int i = 0; i < 40; ++i) {
-      table << i % 7 << ".5," << i % 5 << ".25," << (i % 2 == 0 ? "ash" : second_class) << '\n';
-    }
-    return four()
-        .build()
-        .train(model::softmax{}, strategy::sgd{}, dataset::csv{.path = here / "table.csv"})
-        .max_rounds(4)
-        .virtual_time();
+  const auto half = folder.path() / "half";
+  const auto on = [&](const char* header) {
+    return on_table(folder.path(), default_set::current, header, "oak");
   };
-  const auto whole = on_table("age,size,kind", "oak").run();
-  on_table("age,size,kind", "oak").max_rounds(2).checkpoint(here / "half").run();
-  CHECK(on_table("age,size,kind", "oak").resume(here / "half").run().model_hash ==
-        whole.model_hash);
+  const auto whole = on("age,size,kind").run();
+  on("age,size,kind").max_rounds(2).checkpoint(half).run();
+  CHECK(on("age,size,kind").resume(half).run().model_hash == whole.model_hash);
+  CHECK_THROWS_WITH(on("age,height,kind").resume(half).run(),
+                    doctest::Contains("expected one column named 'size'"));
+}
+
+TEST_CASE("training: a stored run of reader 2 resumes, but not with other columns or classes") {
+  const support::scratch_folder folder;
+  const auto half = folder.path() / "half";
+  const auto stored = [&] {
+    return on_table(folder.path(), default_set::stored, "age,size,kind", "oak");
+  };
+  const auto resumed = [&](const char* header, const char* second_class) {
+    return on_table(folder.path(), default_set::current, header, second_class).resume(half).run();
+  };
+  const auto whole = stored().run();
+  stored().max_rounds(2).checkpoint(half).run();
+  CHECK(resumed("age,size,kind", "oak").model_hash == whole.model_hash);
   CHECK_THROWS_WITH(
-      on_table("size,age,kind", "oak").resume(here / "half").run(),
+      resumed("size,age,kind", "oak"),
       doctest::Contains(R"(input 1 is "age" in the checkpoint and "size" in the data)"));
   CHECK_THROWS_WITH(
-      on_table("age,size,kind", "elm").resume(here / "half").run(),
+      resumed("age,size,kind", "elm"),
       doctest::Contains(R"(class 2 is "oak" in the checkpoint and "elm" in the data)"));
 }
 

@@ -2,6 +2,12 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
+#include <fstream>
+#include <set>
+
+#include "tests/support/scratch_folder.hpp"
+
 using namespace starling::optimizers;
 
 TEST_CASE("sentences and their classes are found in a table, however it is written") {
@@ -26,4 +32,27 @@ TEST_CASE("sentences without classes are for asking a model alone") {
   CHECK(read->size() == 3);
   CHECK(read_sentences(table, how).error().expected == "a column of texts and 'kind'");
   CHECK(read_sentences("text,kind\nsee you,ham\nwin it,\nhello,ham\n", how).error().offset == 3);
+}
+
+TEST_CASE("with reader 3, added sentences move no other across the split") {
+  const support::scratch_folder folder;
+  const auto held_out = [&](int rows, starling::reader_version reader) {
+    const auto path = folder.path() / "t.csv";
+    std::ofstream file(path);
+    file << "text,kind\n";
+    for (int i = rows; i > 0; --i) file << "message " << i << (i % 2 == 0 ? ",ham\n" : ",spam\n");
+    file.close();
+    const auto data = load_sentences({.path = path, .length = 16, .reader = reader}, 7).value();
+    std::set<std::vector<float>> texts;
+    for (std::size_t i = 0; i < data.test->size(); ++i)
+      texts.emplace(data.test->input(i).begin(), data.test->input(i).end());
+    return texts;
+  };
+  using enum starling::reader_version;
+  const auto before = held_out(200, v3), after = held_out(205, v3);
+  CHECK(before.size() > 20);
+  CHECK(std::ranges::includes(after, before));
+  CHECK(after.size() <= before.size() + 5);
+  CHECK_FALSE(std::ranges::includes(held_out(205, v2), held_out(200, v2)));
+  CHECK_FALSE(held_out(3, v3).empty());
 }
