@@ -133,7 +133,9 @@ std::string kinds_cell(const key& one) {
 std::string key_row(const key& one) {
   return "| `" + one.name + "` | " + type_name(one.type) + " | " +
          cell(one.chooses() ? "see below" : one.accepted) + " | " + cell(default_cell(one)) +
-         " | " + kinds_cell(one) + " | " + cell(one.sentence) + " |\n";
+         " | " + kinds_cell(one) + " | " + cell(one.sentence) +
+         (has_conditional_default(one) ? " Some runs have [another default](#defaults)." : "") +
+         " |\n";
 }
 
 std::string details(const key& one) {
