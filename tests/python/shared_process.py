@@ -1,7 +1,8 @@
 """Trains in a new interpreter beside other libraries, and reports what the process went through.
 
 As a program: shared_process.py MODULE… imports these in order, and prints the facts as JSON.
-The module `openblas` is the system's OpenBLAS, loaded globally as Debian's PyTorch loads it.
+The module `openblas` is the system's OpenBLAS, loaded globally as some builds of PyTorch load it.
+Likewise, `libstdc++` is the system's C++ library.
 """
 import ctypes
 import importlib
@@ -73,6 +74,8 @@ def import_all(order):
     for name in order:
         if name == "openblas":
             ctypes.CDLL("libopenblas.so.0", ctypes.RTLD_GLOBAL)
+        elif name == "libstdc++":
+            ctypes.CDLL("libstdc++.so.6", ctypes.RTLD_GLOBAL)
         elif name == "starling":
             importlib.import_module("numpy")
             before = threads()

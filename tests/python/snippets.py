@@ -26,7 +26,7 @@ def folder_for(code):
         return "federation"
     if names(r"transformers|\bpeft\b|lightning|tensorboard|mlflow|\bray\b") or (torch and flower):
         return "extras"
-    if names(r"(import|from) (safetensors|gymnasium)"):  # which Debian lacks
+    if names(r"(import|from) (safetensors|gymnasium)"):
         return "extras" if torch else "flower"
     return "torch" if torch else "flower" if flower else "numpy"
 

@@ -66,8 +66,8 @@ class Measure(standing.Standing):
         api = self.serve()
         self.worker("--has=compiled")
         self.worker("--has=interpreter", "--interpret")
-        self.call("clang-14", "--target=wasm32", "-O2", "-c", HERE / "kernels.c")
-        self.call("wasm-ld-14", "--no-entry", "--export-all", "kernels.o", "-o", "kernels.wasm")
+        self.call("clang-22", "--target=wasm32", "-O2", "-c", HERE / "kernels.c")
+        self.call("wasm-ld-22", "--no-entry", "--export-all", "kernels.o", "-o", "kernels.wasm")
         self.call("cc", "-O2", "-shared", "-fPIC", HERE / "kernels.c", "-o", "kernels.so")
         wasm = (self.folder / "kernels.wasm").read_bytes()
         for name in "primes", "collatz", "product":

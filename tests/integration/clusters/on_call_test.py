@@ -80,7 +80,7 @@ class OnCall(unittest.TestCase):
         (self.folder / "train.py").write_text(SCRIPT)
         config = [f"size={size}", *(f"pause{i}={pause}" for i, pause in enumerate(pauses))]
         self.start(f"rounds: {{max: 99999, {rounds}}}\n"
-                   f"script: {{file: train.py, python: /usr/bin/python3, config: {config}}}")
+                   f"script: {{file: train.py, config: {config}}}")
 
     def panel(self, title, *labels):
         return {tuple(row[label] for label in labels): value
@@ -138,7 +138,7 @@ class OnCall(unittest.TestCase):
             self.fleet.addresses[number] = f"127.0.0.1:{link.port}"
         self.fleet.nodes["b"] = 0
         (self.folder / "train.py").write_text(SCRIPT)
-        self.start("rounds: {max: 999}\nscript: {file: train.py, python: /usr/bin/python3, "
+        self.start("rounds: {max: 999}\nscript: {file: train.py, "
                    "config: [size=200000, pause0=0.1, pause1=0.1]}", nodes=2)
         self.await_wait("a", "c", "transferring", 1)
 

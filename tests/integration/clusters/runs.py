@@ -69,7 +69,7 @@ class Workplace(unittest.TestCase):
         self.environment = {name: value for name, value in os.environ.items()
                             if not name.startswith(("STARLING_", "OPENBLAS_", "OMP_"))}
         self.environment.update(PYTHONPATH=str(self.starling.parents[1] / "python"),
-                                STARLING_INTERPRETER="/usr/bin/python3")
+                                STARLING_INTERPRETER=sys.executable)
         self.flags = []
         for seed, (name, rows) in enumerate(SITES.items()):
             self.write(f"sites/{name}.csv", table(rows, seed))

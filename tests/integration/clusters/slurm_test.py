@@ -67,7 +67,7 @@ class Slurm(runs.Runs, runs.Workplace):
         self.kill_host(folder)
         self.call("attach", "run")
         losses = {one["round"]: one["loss"] for one in self.result("run")["per_round"]}
-        best = json.loads(self.tool("/usr/bin/python3", "-c", "import json, sys, torch; "
+        best = json.loads(self.tool("python3", "-c", "import json, sys, torch; "
                                     "best = torch.load(sys.argv[1]); del best['ema']; "
                                     "print(json.dumps(best))", folder / "node-2/best.pt"))
         self.assertAlmostEqual(best["loss"], losses[best["epoch"]], 6)

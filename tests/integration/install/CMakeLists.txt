@@ -31,12 +31,12 @@ add_test(NAME "install: packages for one release of Debian are rejected on the o
 add_test(NAME "install: packaging fails if a binary needs a newer glibc than promised"
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/baseline_test.py)
 if(TARGET starling_python)
-  add_test(NAME "install: from a package to Python"
-    COMMAND ${document} python ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-  add_test(NAME "install: from the wheel to a trained model in a minute, with no compiler"
-    COMMAND ${document} wheel ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-  set(python "install: from a package to Python"
-    "install: from the wheel to a trained model in a minute, with no compiler")
+  foreach(release IN ITEMS 12 13)
+    set(name "install: from the wheel to a trained model in a minute, on a bare Debian ${release}")
+    add_test(NAME ${name}
+      COMMAND ${document} wheel ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${release})
+    list(APPEND python ${name})
+  endforeach()
   add_test(NAME "install: pip names what is missing, and then installs from a clone"
     COMMAND ${document} pip ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
   set_tests_properties("install: pip names what is missing, and then installs from a clone"

@@ -8,8 +8,8 @@ tar --extract --file /outside/starling-*.tar.gz --directory "$home" --strip-comp
 ln -s "$home/bin/starling" /usr/local/bin/starling
 starling version | grep -w optimised
 
-: 'Only the C and C++ libraries come from the system, and none of these is in the archive.'
-system='(ld-linux[^/]*|lib(c|m|dl|rt|pthread|stdc\+\+|gcc_s))\.so'
+: 'Only the C library comes from the system, and no part of it is in the archive.'
+system='(ld-linux[^/]*|lib(c|m|dl|rt|pthread))\.so'
 ldd "$home/bin/starling" | grep -F '=>' | grep -vE "/$system" >loaded
 if grep -vF "=> $home/bin/../lib/starling/" loaded; then exit 1; fi
 if find "$home" | grep -E "/$system"; then exit 1; fi
@@ -17,12 +17,14 @@ if find "$home" | grep -E "/$system"; then exit 1; fi
 : 'Each of its libraries has a licence.'
 licences=$home/share/doc/starling/third-party
 grep -q libopenblas loaded
+grep -qF libstdc++ loaded
 while read -r library _; do
   package=$(awk -F '\t' -v library="$library" '$1 == library { print $2 }' \
     "$licences/libraries.tsv")
   test -s "$licences/$package/copyright"
 done <loaded
 test -s "$licences/Apache-2.0"
+test -s "$licences/GPL-3"
 
 : 'A swarm trains. archive_test.sh compares the hashes.'
 starling config quickstart -o swarm.yaml

@@ -76,8 +76,10 @@ enter() {
     mount --bind "$cache" "$root/ccache"
     set -- CCACHE_DIR=/ccache CCACHE_MAXSIZE="$(ccache --get-config max_size)" "$@"
   fi
+  # What the guide installs the toolchains with.
+  ! command -v micromamba >/dev/null || cp "$(command -v micromamba)" "$root/usr/local/bin/"
   cp /etc/hosts "$root/etc/hosts"
-  # The authorities that this machine was told to trust, for PyPI and npm behind a proxy.
+  # The authorities that this machine was told to trust, for the registries behind a proxy.
   cp -r /usr/local/share/ca-certificates "$root/usr/local/share/" 2>/dev/null || true
   # What Debian has given this machine before need not come over the network again: apt checks it.
   cp -l /var/cache/apt/archives/*.deb "$root/var/cache/apt/archives/" 2>/dev/null || true
@@ -98,7 +100,8 @@ run() {
   local given=$1 name variables=()
   copy=$2
   # How this machine reaches the network, and the kernel of OpenBLAS that suits its processor.
-  for name in http_proxy https_proxy no_proxy PIP_INDEX_URL OPENBLAS_CORETYPE OPENBLAS_L2_SIZE; do
+  for name in http_proxy https_proxy no_proxy PIP_INDEX_URL PIP_CERT SSL_CERT_FILE \
+    NODE_EXTRA_CA_CERTS OPENBLAS_CORETYPE OPENBLAS_L2_SIZE; do
     [ -z "${!name:-}" ] || variables+=("$name=${!name}")
   done
   rm -rf --one-file-system "$copy"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The archive is not made of binaries that need a newer C or C++ library than it promises."""
+"""The archive is not made of binaries that need a newer C library than it promises."""
 import pathlib
 import subprocess
 import sys
@@ -26,9 +26,9 @@ class Baseline(unittest.TestCase):
             bundle.check_baseline([self.library_that_calls("arc4random")])
 
     def test_versions_are_compared_as_numbers(self):
-        for version in "GLIBC_2.4", "GLIBC_2.35", "GLIBCXX_3.4.9", "GLIBCXX_3.4.30", "ZLIB_9":
+        for version in "GLIBC_2.4", "GLIBC_2.35", "GLIBCXX_3.4.36", "ZLIB_9":
             self.assertFalse(bundle.exceeds_baseline(version), version)
-        for version in "GLIBC_2.100", "GLIBCXX_3.4.31", "CXXABI_1.3.15", "GLIBC_ABI_DT_RELR":
+        for version in "GLIBC_2.100", "GLIBC_2.36", "GLIBC_ABI_DT_RELR":
             self.assertTrue(bundle.exceeds_baseline(version), version)
 
     def test_a_library_of_unknown_origin_is_rejected(self):

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # What the documents tell a newcomer to type, typed as it stands there into a Debian with nothing
-# installed. The block of commands follows the line <!-- run: NAME -->; where several documents
+# installed. What compiles gets the toolchains first, in the same way.
+# The block of commands follows the line <!-- run: NAME -->; where several documents
 # have it, they agree.
 # Usage: documented_test.sh NAME SOURCE_FOLDER BUILD_FOLDER [12|13]     (default: this release)
-#   NAME: clone, tests, archive, package, library, python, wheel or pip
+#   NAME: clone, tests, archive, package, library, wheel or pip
 # Exit status 77: this machine cannot make such a Debian. Where CI is set that is a failure.
 set -euo pipefail
 name=$1 source=$2 build=$3
@@ -28,27 +29,37 @@ for document in "${documents[@]}"; do
 done
 [ -n "$script" ] || { echo "no document has commands after <!-- run: $name -->" && exit 1; }
 
-declare -A python_of_release=([12]=3.11 [13]=3.13)
-# download PACKAGE…: from PyPI into a new OUTSIDE, where the pip of the bare Debian finds them.
+guide=$source/docs/guides/installing.md
+toolchains=$(block "$guide" '<!-- run: toolchains -->')
+if [[ $name$release =~ ^(clone|tests|library|pip|wheel12) ]] && ! command -v micromamba >/dev/null
+then
+  echo 'skipped: this needs micromamba, for the toolchains'
+  [ -z "${CI:-}" ] && exit 77 || exit 1
+fi
+if [[ $name$release == wheel12 && $("$here/bare_root.sh" own_release) == 13 ]]; then
+  echo 'skipped: what Debian 13 builds needs its glibc' && exit 77
+fi
+
+# download VERSION PACKAGE…: for that Python, from PyPI into a new OUTSIDE, where pip finds them.
 download() {
-  OUTSIDE=$build/bare/$name-files
+  OUTSIDE=$build/bare/$name$release-files
   rm -rf "$OUTSIDE"
   "$source/deploy/environment.sh" "$source/deploy/python/wheel_tools.txt" >/dev/null
   "$source/build/environments/wheel_tools/bin/pip" download --quiet --dest "$OUTSIDE" \
-    --only-binary :all: --python-version "${python_of_release[$release]}" "$@"
+    --only-binary :all: --python-version "$@"
 }
 with_source='tar --directory /outside --exclude ./build --exclude ./runs --exclude ./.git \
   --create . | tar --extract'
-with_pip='
-  apt update
-  apt install --no-install-recommends python3-venv
-  export PIP_NO_INDEX=1 PIP_FIND_LINKS=/outside'
+with_pip='export PIP_NO_INDEX=1 PIP_FIND_LINKS=/outside'
 
 # shellcheck disable=SC2016 # these are expanded in the bare Debian
 case $name in
   clone)
     OUTSIDE=$source
-    before=$with_source
+    before="$with_source"'
+      if deploy/quickstart.sh --core 2>missing; then exit 1; fi
+      grep "GCC 16.*conda-forge" missing
+      '$toolchains
     after='
       test -s runs/quickstart/report.html
       test ! -e build/quick/bin/starling
@@ -62,7 +73,8 @@ case $name in
   tests)  # the second of the README's two commands, after the first
     OUTSIDE=$source
     before="$with_source
-      $(block "$source/docs/guides/installing.md" '<!-- run: clone -->')
+      $toolchains
+      $(block "$guide" '<!-- run: clone -->')
       test -s runs/quickstart/report.html
       tests/run.sh --core
       test ! -e build/quick/actors/libstarling_actors.a"
@@ -80,6 +92,7 @@ case $name in
     before='cp /outside/*.deb .'
     # Then a table of the newcomer's own, which the program has never seen.
     after='
+      [ -z "$(command -v cc c++ gcc)" ]
       awk "BEGIN { srand(7); OFS = \",\"; print \"length,width,kind\"
         for (i = 0; i < 600; i++) { k = i % 3; print k * 2 + rand(), 5 - k + rand(), k } }" >own.csv
       sed -e "s/^  kind: digits.*/  kind: csv\n  path: own.csv/" -e "/samples:/d" \
@@ -89,26 +102,24 @@ case $name in
     ;;
   library)
     OUTSIDE=$build/packages
-    before='cp /outside/*.deb .'
+    before="cp /outside/*.deb .
+      $toolchains"
     after='
       test -s /usr/include/starling/starling.hpp.gch
       apt remove starling-dev
       test ! -e /usr/include/starling'
     ;;
-  python)
-    OUTSIDE=$build/packages
-    before='cp /outside/*.deb .'
-    after='
-      (python3 -m starling version 2>&1 || true) | grep "installed without the program"
-      apt install ./starling_*.deb
-      python3 -m starling version | grep -w optimised
-      apt remove python3-starling
-      test ! -e /usr/lib/python3/dist-packages/starling'
-    ;;
-  wheel)
-    download numpy
+  wheel)  # Debian 13 has a Python that is new enough, and Debian 12 gets the oldest that is
+    version=3.13 before='apt update && apt install --no-install-recommends python3-venv'
+    if [ "$release" = 12 ]; then
+      version=3.12 before='apt update && apt install --no-install-recommends ca-certificates
+        micromamba create --yes --prefix /opt/python --channel conda-forge python=3.12
+        ln -s /opt/python/bin/python3 /usr/local/bin/'
+    fi
+    download $version numpy
     cp "$build"/packages/*.whl "$OUTSIDE"
-    before="$with_pip"'
+    before+="
+      $with_pip"'
       cp /outside/starling-*.whl .
       [ -z "$(command -v cc c++ gcc; find /usr/lib -name "libopenblas*" -o -name "libcaf*")" ]
       SECONDS=0'
@@ -117,17 +128,18 @@ case $name in
       [ $SECONDS -lt 60 ]'
     ;;
   pip)
-    download numpy scikit-build-core cmake ninja
+    download "$(<"$source/.python-version")" numpy scikit-build-core cmake ninja
     tar --directory "$source" --exclude ./build --exclude ./runs --exclude ./.git \
       --create --file "$OUTSIDE/source.tar" .
     # The first attempt must fail, with a command that installs all that is missing.
-    before="$with_pip
+    before="$toolchains
+      $with_pip
       mkdir -p ${source@Q} && cd ${source@Q}"'
       tar --extract --file /outside/source.tar
       apt install ccache
       python3 -m venv /root/first
       if /root/first/bin/pip install . >/root/first.log 2>&1; then exit 1; fi
-      eval "$(grep -x " *apt-get install .* g++ .*libcaf-dev.* python3-dev" /root/first.log)"'
+      eval "$(grep -x " *apt-get install .*libcaf-dev.*" /root/first.log)"'
     after='
       cd /
       starling version | grep -w optimised
@@ -136,7 +148,7 @@ case $name in
 esac
 export OUTSIDE
 "$here/bare_root.sh" make_once "$build/bare/debian$release" "$release"
-"$here/bare_root.sh" run "$build/bare/debian$release" "$build/bare/$name" <<END
+"$here/bare_root.sh" run "$build/bare/debian$release" "$build/bare/$name$release" <<END
 echo 'APT::Get::Assume-Yes "true";' >/etc/apt/apt.conf.d/90yes
 mkdir /root/work && cd /root/work
 $before

@@ -7,8 +7,7 @@ cd "$1"
 rm -rf packages
 cpack
 cd packages
-# The same as what the Python package has, with the libraries beside it.
-[ ! -d ../python ] || /usr/bin/python3 "$wheel" .. .
+[ ! -d ../python ] || "$wheel" .. .
 ls -l
 sha256sum --check SHA256SUMS
 # Every file has its sum: the packages, the archive, the bill of materials and the wheel.
@@ -21,7 +20,7 @@ dpkg-deb --field starling_*.deb Depends | grep -q 'libopenblas0.*libsodium23'
 # Each library of starling-dev has both bounds. A security update fits, and a new version does not.
 dpkg-deb --field starling-dev_*.deb Depends | sed 's/, /\n/g' >depends
 diff <(sed -n 's/ (>= .*//p' depends) <(sed -n 's/ (<< .*//p' depends)
-[ "$(grep -v '(' depends | xargs)" = 'g++ pkg-config' ]
+[ "$(grep -v '(' depends | xargs)" = 'binutils libc6-dev pkg-config' ]
 # fits PACKAGE VERSION
 fits() {
   dpkg --compare-versions "$2" ge "$(sed -n "s/^$1 (>= \(.*\))/\1/p" depends)" &&
@@ -52,15 +51,9 @@ done
 [ -z "$(comm -12 program development)" ]
 # The archive has what all have, and so does an installation.
 : >others
-for file in python3-starling_*.deb starling-torch_*.deb; do
+for file in starling-torch_*.deb; do
   [ ! -f "$file" ] || files "$file" >>others
 done
-if [ -d ../python ]; then
-  dpkg-deb --field python3-starling_*.deb Depends | grep -q 'python3-numpy.*libcaf-core'
-  diff <(sed -n 's,^lib/python3/dist-packages/starling/,,p' others | sort) \
-    <({ find "${wheel%/*}/starling" -name '*.py' -printf '%P\n'
-      printf '%s\n' _native.abi3.so _native.pyi py.typed; } | sort)
-fi
 sort program development others >both
 tar --list --file starling-*.tar.gz | installed | sed 's,^[^/]*/,,' | sort | diff both -
 cmake --install .. --prefix "$PWD/prefix" >/dev/null
@@ -73,6 +66,7 @@ parts = json.load(open(glob.glob("*.cdx.json")[0], encoding="utf-8"))["component
 names = {part["name"] for part in parts}
 for name in "librust-blake3-dev", "libopenblas0-pthread", "libcaf-dev", "libgfortran5":
     assert name in names, (name, names)
+assert "gcc-runtime" in names and "libstdc++6" not in names, names
 assert "doctest-dev" not in names, "the tests are not inside"
 print(len(parts), "packages inside or linked with")
 END

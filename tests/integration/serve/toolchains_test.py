@@ -65,8 +65,8 @@ class Toolchains(standing.Standing):
         self.assertIn(reason, self.said)
 
     def clang(self, source, *flags, link=("--export=run", "--export=alloc")):
-        self.call("clang-14", "--target=wasm32", "-O2", *flags, "-c", source, "-o", "task.o")
-        self.call("wasm-ld-14", "--no-entry", *link, "task.o", "-o", "task.wasm")
+        self.call("clang-22", "--target=wasm32", "-O2", *flags, "-c", source, "-o", "task.o")
+        self.call("wasm-ld-22", "--no-entry", *link, "task.o", "-o", "task.wasm")
 
     def emcc(self, source, *flags, exports="_run,_alloc", output="task.wasm"):
         self.call("em++", "--no-entry", f"-sEXPORTED_FUNCTIONS={exports}", *flags, source,

@@ -40,7 +40,8 @@ class Consumer(Installed):
     def configure(self, lines, **options):
         """Returns what CMake has printed, on one line."""
         (self.folder / "CMakeLists.txt").write_text(
-            f"cmake_minimum_required(VERSION 3.25)\nproject(user CXX)\n{lines}\n")
+            "cmake_minimum_required(VERSION 4.4)\nproject(user CXX)\n"
+            f"set(CMAKE_CXX_SCAN_FOR_MODULES OFF)\n{lines}\n")
         return " ".join(self.call("cmake", "--fresh", "-G", "Ninja", "-B", "build",
                                   f"-DCMAKE_PREFIX_PATH={PREFIX}", **options).split())
 
@@ -89,6 +90,12 @@ class Consumer(Installed):
             "find_package(Starling REQUIRED COMPONENTS starling)", succeeds=False, **system))
         self.assertIn("components are core and starling", self.configure(
             "find_package(Starling REQUIRED COMPONENTS jobs)", succeeds=False))
+
+    def test_an_older_compiler_is_rejected_by_its_version(self):
+        said = self.configure("set(CMAKE_CXX_COMPILER_ID GNU)\n"
+                              "set(CMAKE_CXX_COMPILER_VERSION 12.2)\n"
+                              "find_package(Starling REQUIRED)", succeeds=False)
+        self.assertRegex(said, r"needs GCC 16.* is GNU 12\.2")
 
     def test_another_caf_of_the_application_is_rejected_by_its_version(self):
         own_caf = ("add_library(CAF::core INTERFACE IMPORTED)\n"

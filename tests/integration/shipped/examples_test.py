@@ -6,8 +6,7 @@ Usage: examples_test.py PLACE TEST_DATA [UNITTEST OPTION]…
 import re
 import shutil
 
-from installed import (DATA, ENVIRONMENT, Installed, NEWEST_PYTHON, PREFIX, ROOT, SMALLER_MODEL,
-                       main)
+from installed import DATA, ENVIRONMENT, Installed, PREFIX, ROOT, SMALLER_MODEL, main
 import consortium
 
 FILES = sorted(str(path.relative_to(ROOT)) for path in ROOT.glob("examples/**/*.yaml"))
@@ -66,7 +65,7 @@ class Examples(Installed):
                 self.end(grid)
 
     def test_the_flower_swarm_trains_and_the_studies_compile(self):
-        self.assertIn("accuracy", self.call(NEWEST_PYTHON, "-m", "starling.flower",
+        self.assertIn("accuracy", self.call("python3", "-m", "starling.flower",
                                             "examples/flower", "--swarm",
                                             "examples/flower/swarm.yaml"))
         for name in "study", "flchain":

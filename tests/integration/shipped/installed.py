@@ -15,10 +15,9 @@ sys.path += [str(ROOT / "tests/integration"), str(ROOT / "tests/integration/fede
 from hosts import clean_environment  # noqa: E402
 
 PREFIX, DATA = pathlib.Path(sys.argv[1]) / "prefix", pathlib.Path(sys.argv[2])
-NEWEST_PYTHON = ROOT / "build/environments/newest/bin/python"
-ENVIRONMENT = {**clean_environment(), "PATH": f"{PREFIX}/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-               "PYTHONPATH": str(PREFIX / "lib/python3/dist-packages"),
-               "FLWR_TELEMETRY_ENABLED": "0"}
+WHEEL = PREFIX.with_name("python")
+ENVIRONMENT = {**clean_environment(), "PATH": f"{PREFIX}/bin:{os.environ['PATH']}:/usr/sbin",
+               "PYTHONPATH": str(WHEEL), "FLWR_TELEMETRY_ENABLED": "0"}
 SECONDS_MAX = 400
 SMALLER_MODEL = ("--set", "model.kind=transformer-tiny", "--set", "data.length=32")
 

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Installs a build into PLACE/prefix, packs it into PLACE/packages, and runs what was packed.
+# Installs a build into PLACE/prefix and its wheel into PLACE/python, packs it, and runs what was
+# packed.
 # Usage: pack.sh BUILD_FOLDER PLACE
 set -euo pipefail
 build=$1 place=$2
+source=$(dirname "$(readlink -f "$0")")/../../..
 rm -rf "$place"
 mkdir -m 700 "$place"
 cd "$place"
@@ -20,6 +22,9 @@ fi
 
 cmake --install "$build" --prefix prefix >/dev/null
 cpack --config "$build/CPackConfig.cmake" -D CPACK_STARLING_TRIAL=ON -B "$place/packages"
+"$source/deploy/python/make_wheel.py" --trial "$build" packages
+"$source/build/environments/wheel_tools/bin/pip" install --quiet --no-deps --no-compile \
+  --root-user-action ignore --target python packages/*.whl
 (cd packages && sha256sum --check SHA256SUMS)
 mkdir archive debian
 tar --extract --file packages/starling-*.tar.gz --directory archive --strip-components 1
@@ -27,8 +32,11 @@ for package in packages/*.deb; do dpkg-deb --extract "$package" debian; done
 version=$(sed -n 's/^CMAKE_PROJECT_VERSION:STATIC=//p' "$build/CMakeCache.txt")
 for root in prefix archive debian/usr; do
   [ "$("$root/bin/starling" --version)" = "starling $version" ]
-  [ "$(PYTHONPATH=$root/lib/python3/dist-packages /usr/bin/python3 -c \
-    'import starling; print(starling.__version__)')" = "$version" ]
   [ "$(PKG_CONFIG_PATH=$root/lib/pkgconfig pkg-config --modversion starling)" = "$version" ]
 done
+for root in archive debian/usr; do
+  [ "$(ldd "$root/bin/starling" | grep -cE '/lib/starling/lib(stdc\+\+|gcc_s)\.so')" -eq 2 ]
+  grep -q 'GCC RUNTIME LIBRARY EXCEPTION' "$root"/share/doc/starling/third-party/gcc-runtime/*
+done
+[ "$(PYTHONPATH=python python3 -m starling --version)" = "starling $version" ]
 rm -rf archive debian packages

@@ -10,7 +10,7 @@ import shlex
 import signal
 import urllib.request
 
-from installed import Installed, NEWEST_PYTHON, ROOT, SMALLER_MODEL, main, readme_blocks
+from installed import Installed, ROOT, SMALLER_MODEL, main, readme_blocks
 import emulated_network
 from hosts import free_ports
 
@@ -99,7 +99,7 @@ class Readme(Installed):
     def test_a_flower_app_runs(self):
         words = [word.replace("APP_DIR", "examples/flower")
                  for word in command("python -m starling.flower")]
-        self.assertIn("accuracy", self.call(NEWEST_PYTHON, *words[1:]))
+        self.assertIn("accuracy", self.call(*words))
 
 
 if __name__ == "__main__":

@@ -11,9 +11,8 @@ import pytest
 import hosts
 from installation import SOURCE, Installation, find_interpreter, run
 
-VERSIONS = ["3.10", "3.11", "3.12", "3.13", "3.14", "3.15"]
-SYSTEM_LIBRARY = re.compile(
-    r"/(ld-linux[\w-]*|lib(c|m|dl|rt|pthread|z)|libstdc\+\+|libgcc_s)\.so")
+VERSIONS = ["3.12", "3.13", "3.14", "3.15"]
+SYSTEM_LIBRARY = re.compile(r"/(ld-linux[\w-]*|lib(c|m|dl|rt|pthread|z|gcc_s))\.so")
 
 
 @pytest.fixture(scope="module")
@@ -30,7 +29,7 @@ def installed(wheel, tmp_path_factory):
 
 
 def test_the_tag_is_the_one_that_auditwheel_finds(wheel):
-    tag = re.fullmatch(r"starling-[\d.]+-cp310-abi3-(manylinux_2_\d+_\w+)\.whl", wheel.name)[1]
+    tag = re.fullmatch(r"starling-[\d.]+-cp312-abi3-(manylinux_2_\d+_\w+)\.whl", wheel.name)[1]
     shown = run(SOURCE / "build/environments/wheel_tools/bin/auditwheel", "show", wheel)
     assert f'platform tag: "{tag}"' in " ".join(shown.split())
 
@@ -44,7 +43,7 @@ def test_it_has_the_sources_two_binaries_and_the_licences(wheel):
                                         "bin/starling")}
     licensed = {name.split("/")[-2] for name in names if name.endswith("/copyright")}
     assert {"libopenblas0-pthread", "libgfortran5", "libssl3", "librust-blake3-dev"} <= licensed
-    assert {"libbz2-1.0", "libprotozero-dev", "wabt"} <= licensed
+    assert {"libbz2-1.0", "libprotozero-dev", "wabt", "gcc-runtime"} <= licensed
     assert any(name.endswith("licenses/third-party/Apache-2.0") for name in names)
 
 
@@ -80,8 +79,9 @@ def test_it_trains_on(version, wheel, tmp_path):
     installation.install("--only-binary", ":all:", wheel)
     installation.check()
     if version in (VERSIONS[0], VERSIONS[-1]):
+        oldest = ["numpy==1.26.*"] if version == VERSIONS[0] else []
         installation.install("--only-binary", ":all:", "--no-compile", "pytest", "safetensors",
-                             f"{wheel}[pandas,sklearn]")
+                             f"{wheel}[pandas,sklearn]", *oldest)
         program, = tmp_path.glob("venv/lib/python3.??/site-packages/starling/bin/starling")
         run(installation.bin / "pytest", SOURCE / "tests/python/numpy", cwd=tmp_path,
             env={"PATH": os.environ["PATH"], "STARLING_PROGRAM": str(program)})
