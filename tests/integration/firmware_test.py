@@ -190,7 +190,7 @@ class Firmware(unittest.TestCase):
                           f"tcp:127.0.0.1:{listener.getsockname()[1]},nodelay=on",
                           port=f"mqtt://127.0.0.1:{port}/farm/leaf", samples="own", link="wifi")
             line = self.enterContext(listener.accept()[0])
-        modem = paho.mqtt.client.Client()
+        modem = paho.mqtt.client.Client(paho.mqtt.client.CallbackAPIVersion.VERSION2)
         modem.on_message = lambda _, __, message: line.sendall(message.payload)
         modem.connect("127.0.0.1", port)
         modem.subscribe("farm/leaf/down")

@@ -43,7 +43,7 @@ class Consortium(unittest.TestCase):
     starling = None
 
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()  # enterContext needs Python 3.11
+        folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
         self.processes, self.prefixes, self.programs = {}, {}, {}

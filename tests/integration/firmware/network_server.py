@@ -38,7 +38,7 @@ class Modem:
     def __init__(self, port, agent):
         self.agent = agent
         self.subscribed = threading.Event()
-        self.client = paho.mqtt.client.Client()
+        self.client = paho.mqtt.client.Client(paho.mqtt.client.CallbackAPIVersion.VERSION2)
         self.client.on_connect = lambda *_: self.client.subscribe(self.topic + self.down + "/#")
         self.client.on_subscribe = lambda *_: self.subscribed.set()
         self.client.on_message = lambda _, __, message: self.receive(message)

@@ -11,7 +11,7 @@ set(variables PROGRAM=$<TARGET_FILE:starling> REMOTE_AGENT=$<TARGET_FILE:remote_
 
 set(name "knowledge: the agent in JavaScript agrees with the C++ core")
 add_test(NAME ${name} COMMAND ${node} ${CMAKE_CURRENT_SOURCE_DIR}/module_test.mjs)
-set_tests_properties(${name} PROPERTIES ENVIRONMENT "${variables}" SKIP_RETURN_CODE 77 TIMEOUT 600)
+set_tests_properties(${name} PROPERTIES ENVIRONMENT "${variables}" TIMEOUT 600)
 
 set(name "knowledge: npm installs GUN, TypeScript and a browser driver")
 add_test(NAME ${name} COMMAND npm install --ignore-scripts --no-audit --no-fund --prefix ${npm}

@@ -14,11 +14,6 @@ const {PROGRAM, REMOTE_AGENT, AGENT_MODULE, ONLY = ''} = process.env;
 const WAIT_MS_MAX = 60_000;
 const TEST_MS_MAX = 180_000;
 
-if (!globalThis.crypto?.subtle || !globalThis.WebSocket) {
-  console.log('skipped: this Node.js has no global WebCrypto or WebSocket');
-  process.exit(77);
-}
-
 export const {Agent, AgentError, seaDecrypt, seaEncrypt} = await import(AGENT_MODULE);
 export const fromNpm = createRequire(import.meta.url);
 export const toHex = (bytes) => Buffer.from(bytes).toString('hex');
