@@ -74,6 +74,8 @@ if(TARGET starling)
   endif()
   starling_script_test("integration: a swarm that spans processes does what it does in one"
     hosts_test.py ${program} TIMEOUT 900 GROUP slow)
+  starling_script_test("integration: hosts are upgraded from 0.5.0, and earlier ones are rejected"
+    host_releases_test.py ${program} TIMEOUT 600 GROUP slow)
   starling_script_test(
     "integration: four processes that vote hold one model after each round, or none"
     vote_test.py ${program} TIMEOUT 300 GROUP slow)

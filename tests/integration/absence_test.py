@@ -64,10 +64,17 @@ class Absence(unittest.TestCase):
                 self.begin(100, topology)
                 self.fleet.kill("c")
                 for name in "ab":
-                    self.hears(name, "host c: no connection; its nodes are waited for")
                     self.hears(name, "host c: is gone; its nodes are no longer awaited")
                 self.succeed("a", "b")
                 self.assertEqual(self.fleet.result("a")["rounds"], 100)
+
+    def test_with_the_quorum_rule_a_killed_host_is_first_waited_for(self):
+        self.begin(100, more=("--set", "hosts.continue_with=quorum"))
+        self.fleet.kill("c")
+        for name in "ab":
+            self.hears(name, "host c: no connection; its nodes are waited for")
+            self.hears(name, "host c: is gone; its nodes are no longer awaited")
+        self.succeed("a", "b")
 
     def keep_b_from_c(self):
         """c asks for b where nobody listens; both reach a, which has the root of a star."""
@@ -76,8 +83,8 @@ class Absence(unittest.TestCase):
     def test_hosts_of_a_star_begin_with_its_root_though_they_have_not_met(self):
         self.keep_b_from_c()
         self.begin(100, "star")
-        self.hears("b", "host c: no connection")
-        self.hears("c", "host b: no connection")
+        self.hears("b", "host c: is not connected")
+        self.hears("c", "host b: is not connected")
         self.succeed()
 
     def test_hosts_of_a_star_that_have_not_met_go_on_from_their_checkpoints(self):
@@ -97,7 +104,8 @@ class Absence(unittest.TestCase):
     def test_news_of_other_hosts_are_in_the_form_of_the_log(self):
         self.keep_b_from_c()
         self.fleet.flags["c"] += ["--log=json"]
-        self.fleet.write(SWARM.replace("TOPOLOGY", "star").replace("ROUNDS", "10"))
+        self.fleet.write(SWARM.replace("TOPOLOGY", "star").replace("ROUNDS", "10")
+                         + "  continue_with: quorum\n")
         self.fleet.start()
         self.succeed()
         self.assertIn("host b: no connection; its nodes are waited for, 2.5 s at most",
@@ -112,7 +120,7 @@ class Absence(unittest.TestCase):
                 self.hears("a", "host c: has left for now; its nodes are no longer awaited")
                 self.succeed("a", "b")
                 self.assertEqual(self.fleet.result("a")["rounds"], 100)
-                self.assertNotIn("host c: no connection", self.fleet.log("a"))
+                self.assertNotRegex(self.fleet.log("a"), "host c: (is gone|is not connected)")
 
     def test_a_host_that_wakes_is_soon_where_the_others_are(self):
         self.begin(400)

@@ -235,7 +235,7 @@ class Here(Fleet):
         self.assertFalse((self.folder / "work").exists() or (self.folder / "runs").exists())
 
     def test_a_folder_that_holds_something_else_is_left_alone(self):
-        self.hosts.write(SWARM.replace("hosts:\n", "hosts:\n  start_within: 1s\n"))
+        self.hosts.write(SWARM + "  start_within: 1s\n  return_within: 1s\n")
         self.write_fleet()
         (self.directory("b") / "report").mkdir(parents=True)
         results = self.results(self.up(), status=1)
@@ -444,7 +444,7 @@ SetEnv OPENBLAS_CORETYPE=HASWELL OPENBLAS_NUM_THREADS=1
         self.all_end(watched, 20)
 
     def test_a_key_that_is_not_let_in_and_a_machine_that_is_not_known_are_told(self):
-        self.hosts.write(SWARM.replace("hosts:\n", "hosts:\n  start_within: 1s\n"))
+        self.hosts.write(SWARM + "  start_within: 1s\n  return_within: 1s\n")
         for identity, known, says in (("stranger", ("host-b", "host-c"), "Permission denied"),
                                       ("our key", ("host-other", "host-c"), "Host key")):
             with self.subTest(says):

@@ -29,6 +29,7 @@ strategy: {kind: sgd, learning_rate: 0.1, batch: 16, local_steps: 5}
 data: {kind: digits, samples: 1200}
 hosts:
 """
+BRIEFLY = "  start_within: 4s\n  return_within: 1s\n"
 
 
 class Hosts(unittest.TestCase):
@@ -175,8 +176,8 @@ class Hosts(unittest.TestCase):
         words = ["own.yaml" if w == "swarm.yaml" else w for w in self.fleet.words("c")]
         with open(self.folder / "c.log", "a", encoding="utf-8") as log:
             self.fleet.running["c"] = subprocess.Popen(
-                [*words, "--set", "hosts.start_within=2s"], cwd=self.folder, stderr=log,
-                stdout=subprocess.DEVNULL,
+                [*words, "--set=hosts.start_within=2s", "--set=hosts.return_within=1s"],
+                cwd=self.folder, stderr=log, stdout=subprocess.DEVNULL,
                 env=hosts.clean_environment())
         self.all_succeed("a", "b")
         self.assertGreater(self.fleet.result("a")["between_hosts"]["strangers"], 0)
@@ -219,7 +220,7 @@ class Hosts(unittest.TestCase):
             for start, named in ((None, ["host c"]), ("other", ["host c"]),
                                  ("first/model.safetensors", [])):
                 self.fleet.forget()
-                wait = ("--set", "hosts.start_within=5s") if named else ()
+                wait = ["--set=hosts.start_within=5s", "--set=hosts.return_within=1s"] * len(named)
                 self.fleet.start("a", "b", more=("--start-from", "first", *wait))
                 self.fleet.start("c", more=("--start-from", start, *wait) if start else wait)
                 self.assertEqual(self.fleet.wait(), {"a": 0, "b": 0, "c": 1 if named else 0})
@@ -337,8 +338,7 @@ class Hosts(unittest.TestCase):
             self.assertEqual(self.fleet.result(name)["model_hash"], alone["model_hash"])
 
     def test_another_authority_and_plain_tcp_get_nothing(self):
-        self.fleet.write(SWARM.replace("hosts:\n", "hosts:\n  start_within: 4s\n")
-                         .replace("quorum: 1.0", "quorum: 0.6"))
+        self.fleet.write(SWARM.replace("quorum: 1.0", "quorum: 0.6") + BRIEFLY)
         authority = hosts.Authority(self.folder, "authority")
         stranger = hosts.Authority(self.folder, "stranger")
         self.fleet.flags["a"] = authority.vouch("a")
@@ -402,15 +402,14 @@ class Hosts(unittest.TestCase):
                         self.assertGreater(result["between_hosts"]["handshakes_failed"], 200)
 
     def test_a_host_with_another_key_is_a_stranger(self):
-        self.fleet.write(SWARM.replace("hosts:\n", "hosts:\n  start_within: 4s\n")
-                         .replace("quorum: 1.0", "quorum: 0.6"))
+        self.fleet.write(SWARM.replace("quorum: 1.0", "quorum: 0.6") + BRIEFLY)
         # It believes in a swarm file with its own key; the others have the true one.
         other = self.folder / "other"
         other.mkdir()
         impostor = hosts.Fleet(self.starling, other, self.fleet.addresses)
         self.addCleanup(impostor.close)
         impostor.peers[:2] = self.fleet.peers[:2]
-        impostor.write(SWARM.replace("hosts:\n", "hosts:\n  start_within: 4s\n"))
+        impostor.write(SWARM + BRIEFLY)
         self.fleet.start("a", "b")
         impostor.start("c")
         self.assertEqual(self.fleet.wait(), {"a": 0, "b": 0})
@@ -530,7 +529,7 @@ class Hosts(unittest.TestCase):
         self.assertEqual(self.fleet.result("a")["rounds"], 30)
 
     def test_without_the_others_a_host_says_who_is_missing(self):
-        self.fleet.write(SWARM.replace("hosts:\n", "hosts:\n  start_within: 1s\n"))
+        self.fleet.write(SWARM + "  start_within: 1s\n  return_within: 1s\n")
         self.fleet.start("b")
         self.assertEqual(self.fleet.wait(), {"b": 1})
         self.assertEqual(self.fleet.result("b")["detail"], "the others did not come: a, c")

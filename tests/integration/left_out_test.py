@@ -79,7 +79,7 @@ class LeftOut(unittest.TestCase):
             peer = self.call("keygen", "-o", f"{name}.key").stdout.strip()
             address = pattern.format(port=port)
             lines.append(f'    - {{name: {name}, address: "{address}", nodes: 2, peer: {peer}}}\n')
-        hosts = "hosts:\n  start_within: 2s\n  list:\n" + "".join(lines)
+        hosts = "hosts:\n  start_within: 2s\n  return_within: 1s\n  list:\n" + "".join(lines)
         (self.folder / "hosts.yaml").write_text(SWARM + hosts)
 
     def check_jobs(self):

@@ -92,6 +92,7 @@ data: {kind: digits, samples: 1200}
 faults: {work: 20ms}
 hosts:
   start_within: 30s
+  return_within: 1min
 """
 # Whoever is not heard is dead after four seconds; a swarm with members lasts for ten.
 MEMBERSHIP = f"""\

@@ -228,7 +228,7 @@ class OneResult(unittest.TestCase):
         self.assertEqual(self.fleet.result("a")["privacy"]["epsilon"], record["epsilon"])
 
     def test_a_site_without_masks_is_rejected_and_the_others_go_on(self):
-        settings = flags("hosts.start_within=8s")
+        settings = flags("hosts.start_within=8s", "hosts.return_within=1s")
         self.fleet.start("f", more=settings)
         self.fleet.start(*"abcde", more=settings + flags("secure_aggregation.enabled=true",
                                                          "secure_aggregation.bucket_size=5"))

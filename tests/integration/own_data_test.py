@@ -227,7 +227,7 @@ class OwnData(unittest.TestCase):
 
     def test_what_is_missing_is_named(self):
         fleet = self.fleet_of(3)
-        fleet.write(SWARM + "  start_within: 2s\n")
+        fleet.write(SWARM + "  start_within: 2s\n  continue_with: quorum\n")
         fleet.start("a", "b")
         self.assertEqual(fleet.wait("a", "b"), {"a": 1, "b": 1})
         self.assertIn("no description has arrived of the data of c", fleet.log("a"))

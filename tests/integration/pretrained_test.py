@@ -130,7 +130,7 @@ class Pretrained(unittest.TestCase):
     def test_a_host_with_another_tokenizer_does_not_begin(self):
         fleet = self.fleet()
         self.swap_merges("model-b/tokenizer.json")
-        fleet.start(more=("--set", "hosts.start_within=8s"))
+        fleet.start(more=("--set", "hosts.start_within=8s", "--set", "hosts.return_within=1s"))
         self.assertEqual(fleet.wait(), {"a": 0, "b": 1, "c": 0, "d": 0})
         self.assertIn("tokenizer", fleet.log("a"))
 

@@ -158,8 +158,8 @@ class Restarts(standing.Standing):
         before = {path.name: path.read_bytes() for path in report.iterdir()}
         self.call(*self.service("a"))
         self.assertIn("the run is over: rounds_done after round 30", self.said)
-        self.call(*self.service("a", "--set", "rounds.max=40", "--set", "hosts.start_within=1ms"),
-                  status=1)
+        self.call(*self.service("a", "--set", "rounds.max=40", "--set", "hosts.start_within=1ms",
+                                "--set", "hosts.return_within=1ms"), status=1)
         self.assertIn("the earlier report in report is kept", self.said)
         self.assertEqual({path.name: path.read_bytes() for path in report.iterdir()}, before)
 

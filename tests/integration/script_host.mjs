@@ -134,7 +134,7 @@ export class Identity {
 
   registration(swarm, roles, joined) {
     const fields = [this.id, this.verification, this.agreementPublic, Buffer.from([roles]),
-      Buffer.from([1]), bytes('aes-256-gcm'), uint64(joined), bytes(swarm)];
+      Buffer.from([2]), bytes('aes-256-gcm'), bytes('protocol.2'), uint64(joined), bytes(swarm)];
     const said = Buffer.concat([bytes('starling/registration/1'),
       ...fields.flatMap((f) => [uint32(f.length), f])]);
     return Buffer.concat([said, sign(null, said, this.signing)]);
@@ -163,6 +163,14 @@ export function readRegistration(said, swarm) {
 export function greeting(self, host, swarm, roles, session, to, now) {
   const fields = [host, self.registration(swarm, roles, now), session, to, now];
   const said = Buffer.concat([bytes('starling/greeting/1'), pack([...fields, Buffer.alloc(64)])]);
+  return [...fields, sign(null, said, self.signing)];
+}
+
+/// A posting of host number `host` that nobody passes on.
+export function posting(self, host, swarm, topic, content, now) {
+  const fields = [host, now, 0, topic, content, self.verification];
+  const said = Buffer.concat([bytes(`starling/posting/1/${swarm}`),
+    pack([...fields, Buffer.alloc(64)])]);
   return [...fields, sign(null, said, self.signing)];
 }
 

@@ -9,13 +9,13 @@ import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'nod
 import net from 'node:net';
 import {tmpdir} from 'node:os';
 import path from 'node:path';
-import {ConnectionKey, greeting, Identity, pack, readRegistration, Real, Session, unpack}
+import {ConnectionKey, greeting, Identity, pack, posting, readRegistration, Real, Session, unpack}
   from './script_host.mjs';
 
 
 const [READY, RUNNING, FINISHED] = [0, 1, 2];
 const [GREETING, PARCEL, CREDIT] = [0, 1, 2];
-const [LETTER, STATUS, FORWARDED_LIST] = [0, 1, 10];
+const [LETTER, STATUS, POSTING, FORWARDED_LIST] = [0, 1, 6, 10];
 const [MODEL_UPDATE, START_ROUND, MODEL_SNAPSHOT, SHARD_LIST] = [1, 2, 4, 14];
 const PARAMETERS = 784 * 10 + 10;  // of a softmax
 const ROUNDS = 5;
@@ -52,6 +52,7 @@ class Channel {
   send(frame) { this.say(PARCEL, frame.length, 0, frame, false); }
   /// The next greeting or whole frame; null at the end.
   async hear() {
+    let frame = Buffer.alloc(0);
     for (;;) {
       while (this.arrived.length === 0) {
         if (this.closed) return null;
@@ -62,8 +63,9 @@ class Channel {
       if (index !== PARCEL) continue;
       const [size, offset, piece, bare] = fields;
       this.say(CREDIT, piece.length);
-      assert(offset === 0 && piece.length === size && !bare, 'a small model comes in one piece');
-      return {frame: piece};
+      assert(offset === frame.length && !bare, 'the pieces of an envelope come in order');
+      frame = Buffer.concat([frame, piece]);
+      if (frame.length === size) return {frame};
     }
   }
 }
@@ -79,7 +81,7 @@ async function connect(address) {
 
 /// Node 2's part: each round it tells both others what node 0 has told it, or its aggregator the
 /// model that it is to start from.
-async function takePart(channel, self, peer, swarm) {
+async function takePart(channel, self, peer, swarm, topology) {
   const own = new ConnectionKey();
   const now = BigInt(Date.now()) * 1000n;
   channel.say(GREETING, ...greeting(self, 'b', swarm, 1 | 2, own.bytes, peer, now));
@@ -90,6 +92,11 @@ async function takePart(channel, self, peer, swarm) {
   const session = new Session(self, other, swarm, own, theirs);
   const tell = (phase, round) =>
     channel.send(session.seal(1, pack([STATUS, [phase, false, round]])));
+  const settings = `swarm.name: ${swarm}\nswarm.nodes: 3\nmodel.kind: softmax\n` +
+    `${topology === 'mesh' ? '' : `topology.kind: ${topology}\n`}healing 1: yes\n` +
+    'protocol 4: yes\ncontinue with: majority\n';
+  channel.send(session.seal(POSTING, pack(
+    [POSTING, posting(self, 1, swarm, 'starling/settings/1', Buffer.from(settings), now)])));
   const first = session.seal(1, pack([STATUS, [READY, false, 0]]));
   channel.send(first);
   const rounds = new Map();
@@ -98,6 +105,7 @@ async function takePart(channel, self, peer, swarm) {
     if (!frame) return rounds;
     const {kind, payload} = session.open(frame);
     const [what, fields] = unpack(payload);
+    if (what === POSTING) continue;  // it takes no part in agreeing on the result
     if (what === STATUS) {
       assert.equal(kind, 1);
       if (fields[0] === RUNNING) tell(RUNNING, 0);
@@ -177,6 +185,7 @@ model: {kind: softmax}
 strategy: {kind: sgd, learning_rate: 0.1, batch: 16, local_steps: 5}
 data: {kind: digits, samples: 600}
 hosts:
+  finish_within: 1s
   list:
     - {name: a, address: "${address}", nodes: 2, peer: ${a}, role: ${role}}
     - {name: b, address: "${address}-b", nodes: 1, peer: ${b}, gateway: "${gateway}"}
@@ -188,7 +197,8 @@ hosts:
   try {
     const ended = new Promise((resolve) => host.once('exit', resolve));
     const heard = await takePart(await connect(address),
-      new Identity(readFileSync(file('b.key'), 'utf8')), Buffer.from(a, 'hex'), 'scripted');
+      new Identity(readFileSync(file('b.key'), 'utf8')), Buffer.from(a, 'hex'), 'scripted',
+      topology);
     assert.deepEqual([...heard.keys()], [1, 2, 3, 4, 5]);
     assert.equal(heard.get(1), PARAMETERS * 4);
     assert.equal(await ended, 0);

@@ -2,11 +2,8 @@
 """Sharded aggregation in the program: in one process, and between processes.
 
 Usage: shards_test.py STARLING [UNITTEST OPTION]…
-
-With SHARDS_TEST_RELEASE set to a program of release 0.1, a host of that release takes part too.
 """
 import json
-import os
 import pathlib
 import subprocess
 import sys
@@ -30,7 +27,6 @@ hosts:
 MODEL_BYTES = 4 * (197 * 1500 + 1501 * 10)
 SMALL = "model.layers=[196,8,10] "
 ROBUST = "aggregation.rule=trimmed_mean aggregation.byzantine=1 "
-RELEASE = os.environ.get("SHARDS_TEST_RELEASE", "")
 
 
 def flags(sets):
@@ -128,15 +124,6 @@ class Shards(unittest.TestCase):
         # Hosts may differ in the round in which it dies, and that might have been the last.
         if rounds[-2]["accepted"] == 3:
             self.assertEqual(len(models), 1)
-
-    @unittest.skipUnless(RELEASE, "SHARDS_TEST_RELEASE is not set")
-    def test_a_host_of_the_first_release_takes_part(self):
-        self.fleet.write(SWARM.replace(", deadline: 20s", ""))
-        self.fleet.start("a", "b", "d")
-        self.fleet.starling = RELEASE
-        self.fleet.start("c")
-        self.assertEqual(len(self.finish()), 1)
-        self.assertIn("exchange: full (host c does not support shards)", self.fleet.log("a"))
 
 
 if __name__ == "__main__":

@@ -129,7 +129,8 @@ class SharedData(unittest.TestCase):
             self.assertEqual(self.ended(fleet), whole)
 
     def test_a_copy_that_has_changed_since_the_checkpoint_is_rejected(self):
-        fleet = self.fleet_with(*[patients(58)] * 3, swarm=SWARM + "  start_within: 5s\n")
+        fleet = self.fleet_with(*[patients(58)] * 3,
+                                swarm=SWARM + "  start_within: 5s\n  return_within: 1s\n")
         self.trained(fleet, *SAVING)
         (self.folder / "c/patients.csv").write_text(patients(70), encoding="utf-8")
         self.resumed(fleet)

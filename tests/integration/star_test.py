@@ -3,7 +3,7 @@
 
 Usage: star_test.py STARLING [UNITTEST OPTION]…
 
-With STAR_TEST_RELEASE set to a program of release 0.1, hosts of that release take part too.
+With STAR_TEST_RELEASE set to a program of release 0.1, a checkpoint of that release is resumed too.
 """
 import json
 import os
@@ -57,10 +57,8 @@ class Star(unittest.TestCase):
                          [self.fleet.log(name)[-500:] for name in self.fleet.names])
         return self.fleet.result("a")
 
-    def apart(self, sets, released=""):
-        for name in self.fleet.names:
-            self.fleet.starling = RELEASE if name in released else self.starling
-            self.fleet.start(name, more=flags(sets))
+    def apart(self, sets):
+        self.fleet.start(more=flags(sets))
         return self.finish()
 
     def test_ranges_give_the_bits_of_one_process(self):
@@ -85,15 +83,6 @@ class Star(unittest.TestCase):
         self.assertEqual({self.fleet.result(name)["model_hash"] for name in "abcd"}, {expected})
         whole = self.apart(f"{sets} exchange.compression_down=none")["bytes_sent"]
         self.assertLess(sent, whole / 3)
-
-    @unittest.skipUnless(RELEASE, "STAR_TEST_RELEASE is not set")
-    def test_hosts_of_the_first_release_take_part(self):
-        for sets in f"{LARGE} rounds.max=2", COMPRESSED:
-            for released in "a", "c":
-                with self.subTest(sets=sets, released=released):
-                    self.apart(sets, released)
-                    self.assertEqual(len({self.fleet.result(n)["model_hash"] for n in "abcd"}), 1)
-                    self.assertNotIn("differs", self.fleet.log("b"))
 
     @unittest.skipUnless(RELEASE, "STAR_TEST_RELEASE is not set")
     def test_the_first_release_has_the_same_uplink_and_its_checkpoints_resume(self):

@@ -22,7 +22,7 @@ namespace {
 
 constexpr std::uint64_t rounds_per_phase = 6;
 
-/// One node on each host, 650 parameters, and the keys that edition 2 sets for many hosts.
+/// One node on each host, 650 parameters, and the defaults of many hosts.
 swarm_options swarm_of(const std::string& topology, std::size_t hosts) {
   auto options = written_scenario("topology.kind=" + topology +
                                       (topology == "gossip" ? "; topology.neighbours=10" : "") +

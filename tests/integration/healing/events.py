@@ -262,7 +262,7 @@ def partition(swarm):
 
 @event
 def long_partition(swarm):
-    """Longer than hosts of edition 1 wait."""
+    """Longer than a minute, which a run of release 0.5.0 may have for `hosts.return_within`."""
     split_for(swarm, 80)
 
 
@@ -325,10 +325,9 @@ def rolling(swarm):
 
 @event
 def upgrade(swarm):
-    """From the older release, whose file has no edition: leaves, aggregators, and the root."""
-    del swarm.settings["swarm"]["edition"]
+    """From the last release: leaves, aggregators, and the root."""
     swarm.settings["checkpoint"] = {"every": 1}
-    swarm.has_older_hosts = True
+    swarm.has_earlier_defaults = True
     begin(swarm, 10 * len(swarm.hosts) + RETURN_ROUNDS, program=swarm.old_program)
     for host in sorted(reversed(swarm.hosts),
                        key=lambda host: (host.number == 0, host.number in swarm.aggregators)):

@@ -56,17 +56,13 @@ class Cell(Swarm):
         cleanup.callback(self.close)
         self.cleanup, self.old_program, self.is_defended = cleanup, options.old, defended
         self.may_fail, self.unlisted = [], []
-        self.has_older_hosts = self.has_waited = False
+        self.has_earlier_defaults = self.has_waited = False
         if defended:
             self.settings["aggregation"] = {"byzantine": 1}
         if branching:
             self.settings["topology"]["branching"] = branching
         self.aggregators = aggregators
-        if event == "upgrade":
-            # An older host ends when the one above it stops. With h1 above the root's own node,
-            # each would have to be upgraded before the other. Without roles, h0 is in h1's place.
-            self.aggregators = aggregators[1:]
-        elif aggregators:
+        if aggregators:
             self.entries[0]["role"] = "coordinator"
             for number in aggregators:
                 self.entries[number]["role"] = "aggregator"

@@ -114,7 +114,7 @@ class Swarm:
         self.has_hard_task = False
         self.seconds_max = hosts.SECONDS_MAX  # of each wait
         self.settings = {
-            "swarm": {"edition": 2, "nodes": count}, "topology": {"kind": topology},
+            "swarm": {"nodes": count}, "topology": {"kind": topology},
             "rounds": {}, "faults": {"work": "800ms"}, "model": {"kind": "softmax"},
             "strategy": {"kind": "sgd", "local_steps": STEPS, "batch": BATCH},
             "data": {"kind": "csv", "path": "{host}.csv", "label": "label",

@@ -10,7 +10,7 @@ from provisioned import Swarm
 class LoopbackSwarm(Swarm):
     """No host may fail, and all run this release."""
     may_fail = unlisted = ()
-    has_older_hosts = is_defended = False
+    has_earlier_defaults = is_defended = False
 
 
 class SwarmCase(unittest.TestCase):

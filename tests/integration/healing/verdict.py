@@ -26,9 +26,8 @@ def check_result(swarm):
         if host not in swarm.may_fail:
             swarm.command("verify", host.folder / "report")
     counts = {site["host"]: site["rounds"] for site in record["sites"]}
-    if not swarm.has_older_hosts:  # they count by another rule
-        for host, result in results.items():
-            check_count(swarm, host, result, counts)
+    for host, result in results.items():
+        check_count(swarm, host, result, counts)
     return results, counts
 
 
@@ -39,7 +38,7 @@ def one_record(swarm, results):
         require(all(record[key] == first[key] for record in records),
                 f"the hosts' records differ in `{key}`")
     require(first["rounds"] == swarm.rounds_max, f"success after only {first['rounds']} rounds")
-    require(first["model_hash"] or swarm.has_older_hosts, "success without an agreed model")
+    require(first["model_hash"] or swarm.has_earlier_defaults, "success without an agreed model")
     for host in swarm.unlisted:
         require(host.name not in first["signatures"], f"{host.name} has signed after its removal")
     return first

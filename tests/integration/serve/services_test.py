@@ -2,7 +2,7 @@
 """What is written for systemd, Kubernetes and Slurm; copies of a swarm; an upgrade in turns.
 
 Usage: services_test.py STARLING [UNITTEST OPTION]…
-OLD_STARLING names the program that is upgraded from; by default it is the same.
+OLD_STARLING names the program that is upgraded from, 0.5.0 or later; by default it is the same.
 """
 import base64
 import json
@@ -133,11 +133,8 @@ class Services(standing.Standing):
     def test_an_upgrade_member_by_member_loses_no_round(self):
         fleet = self.fleet_of(3)
         fleet.starling = os.environ.get("OLD_STARLING", self.starling)
-        words = fleet.words
-        if fleet.starling != self.starling:
-            fleet.words = lambda *all: [w for w in words(*all) if w not in ("--progress", "0")]
         fleet.start()
-        fleet.starling, fleet.words, closed = self.starling, words, set()
+        fleet.starling, closed = self.starling, set()
         for name in "abc":
             self.assertTrue(fleet.wait_for_round(name, 3))
 

@@ -318,7 +318,7 @@ def test_all_hosts_get_the_first_payload_also_behind_a_gateway(hosts):
 
 
 def test_the_start_exchange_goes_on_without_an_absent_host_if_the_quorum_allows(hosts):
-    hosts.write({"a": 1, "b": 1}, timing={"start_within": "50ms"})
+    hosts.write({"a": 1, "b": 1}, timing={"start_within": "50ms", "continue_with": "quorum"})
     with pytest.raises(RuntimeError, match="did not come: a"):
         calls.exchange_start("[]", hosts.file, hosts.options("b"), b"b")
     absent = []

@@ -233,7 +233,8 @@ def test_hosts_reject_functions_that_create_different_environments(other, tmp_pa
               for name, port in zip("ab", free_ports(2))]
     (tmp_path / "swarm.yaml").write_text(json.dumps({
         "swarm": {"nodes": 2}, "topology": {"kind": "mesh"}, "strategy": {"kind": "sarsa"},
-        "rounds": {"max": 1, "deadline": "2s"}, "hosts": {"list": listed, "start_within": "15s"}}))
+        "rounds": {"max": 1, "deadline": "2s"},
+        "hosts": {"list": listed, "start_within": "15s", "return_within": "1s"}}))
     script = ("import gymnasium, starling, sys; _, name, id = sys.argv; "
               "starling.Swarm('swarm.yaml').learn(lambda: gymnasium.make(id), host=name, "
               "key=name + '.key')")

@@ -256,7 +256,7 @@ def test_large_frozen_parameters_that_differ_between_hosts_are_rejected(tmp_path
         return swarm.train(members[name], **keywords)
 
     members = {name: member(seed, lambda: Mixed(2 << 20)) for name, seed in (("a", 0), ("b", 1))}
-    _, second = run_hosts(tmp_path, run, more="  start_within: 2s\n")
+    _, second = run_hosts(tmp_path, run, more="  start_within: 2s\n  return_within: 1s\n")
     with pytest.raises(ValueError, match="other frozen parameters"):
         second.result()
 
