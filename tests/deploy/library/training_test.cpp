@@ -268,7 +268,10 @@ TEST_CASE("training: a tree on threads counts each round's evaluations as on vir
   for (const auto& tree :
        {four().topology(topology::star{}), four().topology(topology::hierarchical{2, 2})}) {
     const auto search = [&tree] {
-      return tree.build()
+      auto islands = tree.build().options();
+      islands.search.shared = false;
+      return swarm_builder(islands)
+          .build()
           .minimise(objective::function{"rastrigin", 2}, strategy::pso{})
           .max_rounds(300);
     };
