@@ -118,7 +118,7 @@ class program_process final : public actors::program_run,
       return "another host has a different table reader or reports none, and the readers differ "
              "in " +
              where +
-             "; set data.reader to that host's, which is 1 for release 0.3.0 and 2 for 0.4.0";
+             "; give all hosts the same data.reader, and upgrade any of a release before 0.5.0";
     };
     return stop_cause{why(optimizers::column_or_table(*column)), why("its table"),
                       optimizers::unknown_reader_cause()};
