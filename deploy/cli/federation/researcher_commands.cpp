@@ -6,7 +6,6 @@
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/script_flags.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
-#include "deploy/config/overridden_text.hpp"
 #include "deploy/report/figures/text_table.hpp"
 #include "deploy/server/federation/plan/views.hpp"
 #include "messages/text/printable.hpp"
@@ -63,7 +62,7 @@ void submit_runs(const researcher_arguments& a) {
   submission what = a;
   const auto variables = collect_overrides();
   if (!variables) throw std::invalid_argument(to_string(variables.error()));
-  what.environment = without_local_keys(*variables);
+  what.environment = *variables;
   if (!a.dataset.empty()) what.sets.push_back("data.name=" + a.dataset);
   if (!a.script_arguments.empty()) what.sets.push_back("script.arguments=" + a.script_arguments);
   if (!a.where.empty()) what.sets.push_back("data.where=" + as_text(a.where));

@@ -52,6 +52,14 @@ class Plans(consortium.Consortium):
         for words in ("submit", "swarm.yaml"), ("repeat", run):
             self.assertIn("edition 1", self.lab(*words, "--set=swarm.edition=1", status=2))
 
+    def test_a_researcher_s_variable_is_in_a_new_plan_and_changes_no_repeated_one(self):
+        self.found(approve="manual")
+        plain = self.submit()
+        self.environment["STARLING_ROUNDS_MAX"] = "7"
+        self.assertEqual(self.settings(self.submit())["rounds.max"], "7")
+        self.assertEqual(self.settings(self.submit("--set=rounds.max=8"))["rounds.max"], "8")
+        self.assertEqual(self.settings(self.lab("repeat", plain).strip()), self.settings(plain))
+
     def test_code_gets_no_defaults_at_its_site(self):
         self.found()
         if has_user_namespaces():

@@ -7,6 +7,7 @@
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/federation/site/grants.hpp"
 #include "actors/workloads/script/script_plug_ins.hpp"
+#include "deploy/config/key.hpp"
 #include "deploy/experiments/sweep/variations.hpp"
 #include "deploy/library/extension/start_model.hpp"
 #include "deploy/library/state/script_code.hpp"
@@ -97,8 +98,12 @@ void inherit_data(const submission& what, const run_plan& trained, run_plan& pla
     plan.settings["data.where"] = cohort_of(trained);
 }
 
+/// A variable for a key on which the sites decide is meant for this machine's own runs.
 void add_variable(run_plan& plan, const override_value& variable) try {
-  add_setting(plan, variable);
+  const key& known = *find_key(variable.key);
+  if (known.is_set_by(set_by::plan) || known.is_retired || known.path == "data.name" ||
+      known.path == "swarm.name")
+    add_setting(plan, variable);
 } catch (const std::invalid_argument& why) {
   throw std::invalid_argument(variable.origin + ": " + why.what());
 }
