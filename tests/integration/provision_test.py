@@ -3,6 +3,7 @@
 
 Usage: provision_test.py STARLING [UNITTEST OPTION]…
 """
+import base64
 import json
 import os
 import pathlib
@@ -12,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import zlib
 
 import hosts
 
@@ -101,11 +103,87 @@ class Provision(unittest.TestCase):
         self.assertEqual(card["subjectAltName"], (("DNS", "localhost"),))
         self.assertEqual(len(self.learn([self.folder / "hosts" / name for name in "abc"])), 1)
 
+    def test_hosts_without_the_variables_run_the_swarm_that_config_prints_with_them(self):
+        self.write(swarm=SWARM.replace("max: 10", "max: 3").replace("mesh", "gossip, fanout: 2"))
+        plain = self.environment
+        self.environment = {**plain, "STARLING_ROUNDS_MAX": "10", "STARLING_TOPOLOGY_KIND": "mesh",
+                            "STARLING_MODEL_LAYERS": "[784, 12, 10]"}
+        alone = json.loads(self.call("run", "swarm.yaml", "--quiet", "--json", "-"))
+        self.assertIn("rounds.max from STARLING_ROUNDS_MAX", self.call("provision", "swarm.yaml"))
+        self.assertNotIn("swarm.yaml\n", self.call("provision", "hosts/swarm.yaml"))
+        self.environment = plain
+        self.assertEqual(self.learn([self.folder / "hosts" / name for name in "abc"]),
+                         {alone["model_hash"]})
+
+    def test_a_variable_decides_whether_the_start_script_names_a_checkpoint(self):
+        self.write(swarm="checkpoint: {automatic: false}\n" + SWARM)
+        script = self.folder / "hosts/a/start.sh"
+        self.call("provision", "swarm.yaml")
+        self.assertNotIn("checkpoint.path=checkpoint", script.read_text())
+        self.environment["STARLING_CHECKPOINT_AUTOMATIC"] = "true"
+        self.call("provision", "swarm.yaml")
+        self.assertIn("checkpoint.path=checkpoint", script.read_text())
+
+    def test_a_host_is_added_and_removed_without_writing_a_variable_into_the_user_s_file(self):
+        self.write(swarm="# mine\n" + SWARM)
+        source, copy = self.folder / "swarm.yaml", self.folder / "hosts/a/swarm.yaml"
+        before = source.read_text()
+        self.environment["STARLING_ROUNDS_MAX"] = "77"
+        self.call("provision", "swarm.yaml")
+        self.call("provision", "swarm.yaml", "--add", "d", "--address", "127.0.0.1:7", "--nodes=2")
+        self.assertEqual(source.read_text(), before.replace("nodes: 6", "nodes: 8") +
+                         '    - {name: d, address: "127.0.0.1:7", nodes: 2}\n')
+        self.assertRegex(copy.read_text(), "(?s)nodes: 8.*max: 77.*name: d")
+        self.call("provision", "swarm.yaml", "--remove", "d")
+        self.assertEqual(source.read_text(), before)
+        self.environment["STARLING_SWARM_NODES"] = "6"
+        self.assertIn("which STARLING_SWARM_NODES overrides",
+                      self.call("provision", "swarm.yaml", "--remove", "c", status=2))
+
+    def test_a_host_that_is_added_to_the_output_s_swarm_file_has_its_peer_id_there(self):
+        self.write()
+        self.call("provision", "swarm.yaml")
+        self.call("provision", "hosts/swarm.yaml", "--add", "d", "--address", "127.0.0.1:7")
+        self.assertEqual((self.folder / "hosts/swarm.yaml").read_text(),
+                         (self.folder / "hosts/d/swarm.yaml").read_text())
+
+    def test_a_fleet_and_a_guest_get_the_variables(self):
+        self.write("ab", SWARM.replace("nodes: 6", "nodes: 4"))
+        (self.folder / "fleet.yaml").write_text(json.dumps({"swarm": "swarm.yaml", "hosts": [
+            {"name": name, "at": "here", "directory": f"work/{name}"} for name in "ab"]}))
+        self.call("provision", "fleet.yaml")
+        self.environment["STARLING_ROUNDS_MAX"] = "77"
+        self.call("up", "hosts/fleet.yaml", "--services", "out")
+        self.assertIn("max: 77", (self.folder / "out/a/swarm.yaml").read_text())
+        file = self.folder / "hosts/swarm.yaml"
+        file.write_text(file.read_text().replace("nodes: 4", "nodes: 5") +
+                        "    - {name: guest, nodes: 1, peer: invited by a}\n")
+        self.environment["STARLING_CHECKPOINT_PATH"] = "/only/here"
+        ticket = self.call("invite", "hosts/swarm.yaml", "--key", "hosts/a/node.key")
+        packed = base64.urlsafe_b64decode(ticket.strip().removeprefix("starling1") + "==")
+        self.assertIn(b"max: 77", zlib.decompress(packed))
+        self.assertNotIn(b"/only/here", zlib.decompress(packed))
+
+    def test_every_command_with_a_swarm_file_rejects_a_wrong_variable(self):
+        self.write()
+        (self.folder / "fleet.yaml").write_text(json.dumps({"swarm": "swarm.yaml", "hosts": [
+            {"name": name, "at": "here", "directory": name} for name in "abc"]}))
+        self.environment["STARLING_ROUNDS_MAX"] = "many"
+        for line in ("config swarm.yaml --print", "run swarm.yaml", "node swarm.yaml --as a",
+                     "describe swarm.yaml", "provision swarm.yaml", "provision fleet.yaml",
+                     "up fleet.yaml", "up swarm.yaml --on slurm", "status fleet.yaml",
+                     "invite swarm.yaml --key a.key", "ban swarm.yaml",
+                     "enroll swarm.yaml --agent door -o page", "evidence file --swarm swarm.yaml",
+                     "export run --format result --swarm swarm.yaml -o out",
+                     "rendezvous --listen 127.0.0.1:0 --swarm swarm.yaml"):
+            with self.subTest(line):
+                self.assertIn("STARLING_ROUNDS_MAX", self.call(*line.split(), status=2))
+
     def test_hosts_are_removed_and_their_keys_are_kept(self):
         self.write("abcd", SWARM.replace("nodes: 6", "nodes: 8"))
         self.assertIn("List 1 of the hosts", self.call("provision", "swarm.yaml"))
         said = self.call("provision", "--remove", "b", "swarm.yaml")
-        for part in ("List 2 of the hosts", "swarm.edition: 2", "hosts/b is kept"):
+        for part in ("List 2 of the hosts", "Running hosts take it up", "hosts/b is kept"):
             self.assertIn(part, said)
         self.assertTrue((self.folder / "hosts/b/node.key").exists())
         self.assertNotIn("List ", self.call("provision", "swarm.yaml"))
