@@ -15,7 +15,6 @@ model: {kind: softmax}
 strategy: {kind: sgd, learning_rate: 0.5, batch: 16, local_steps: 100}
 data: {kind: digits, side: 8, samples: 2000}
 hosts:
-  agree_on_model: true
   list:
     - {name: ant, nodes: 2, address: "ant.example:7600"}
     - {name: bee, nodes: 2, address: "bee.example:7600"}
