@@ -250,7 +250,7 @@ void host_table::count_below(std::size_t host, const agreement_message& message)
         message.bytes[home.host_of(node)] == 0)
       continue;
     count_round(home.host_of(node), message.number);
-    if (message.size != 0 && message.size != above->value) continue;  // of another aggregator there
+    if (message.size != above->value) continue;  // of another aggregator there
     round_set used;
     if (message.number <= plan_->options.rounds.max) used.insert(message.number, message.number);
     usage_.add(usage_.group_of(node), used);
