@@ -3,16 +3,18 @@
 import json
 import pathlib
 import random
+import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
 
 STARLING = pathlib.Path(sys.argv.pop(1)).resolve()
+STORED = pathlib.Path(__file__).resolve().parent / "programs/reader_samples/0.5.0/random"
 SWARM = """swarm: {nodes: 2}
 model: {kind: mlp, layers: [auto, 128, auto]}
 strategy: {kind: sgd, learning_rate: 0.05, local_steps: 100}
-data: {kind: csv, path: budget.csv, label: y}
+data: {kind: csv, path: budget.csv, label: y, test_fraction: 0.2}
 checkpoint: {every: 1, path: checkpoint}
 """
 
@@ -42,10 +44,12 @@ class Events(unittest.TestCase):
             return [json.loads(line) for line in file]
 
     def test_a_run_starts_works_and_ends(self):
-        events = self.events(random_labels(1, 50), 2)
+        events = self.events(random_labels(1, 50), 2, "--report=run")
+        table = json.loads((self.folder / "run/run.json").read_text())["table"]
         self.assertEqual([one["event"] for one in events if "text" not in one],
                          ["started", "working", "round_closed", "round_closed"])
-        self.assertEqual((events[-1]["succeeded"], events[-1]["examples"]), (True, 10))
+        self.assertEqual((events[-1]["succeeded"], events[-1]["examples"]),
+                         (True, table["test_rows"]))
 
     def test_a_failure_has_its_cause_and_subject(self):
         rows = random_labels(1, 50)
@@ -59,7 +63,20 @@ class Events(unittest.TestCase):
 
     def test_a_row_that_was_trained_on_is_never_held_out(self):
         rows = random_labels(1, 400)
-        self.events(rows, 40, "--report=first")
+        held_out = self.events(rows, 40, "--report=first")[-1]["examples"]
+        self.assertIn(held_out, range(60, 101))
+        changed = ((rows + random_labels(2, 5), range(held_out, held_out + 6)),
+                   (rows[::-1], [held_out]), (rows[40:], range(held_out - 40, held_out)))
+        for rounds, (table, expected) in enumerate(changed, 41):
+            for flags in ["--resume=checkpoint"], ["--start-from=first", "--set=checkpoint.every=0"]:
+                last = self.events(table, rounds if len(flags) == 1 else 1, *flags)[-1]
+                self.assertIn(last["examples"], expected)
+                self.assertLess(last["accuracy"], 0.68)
+
+    def test_a_stored_run_of_reader_2_never_holds_out_a_trained_row(self):
+        rows = random_labels(1, 400)
+        shutil.copytree(STORED, self.folder / "first")
+        shutil.copy(STORED / "checkpoint", self.folder)
         changed = (rows + random_labels(2, 5), rows[::-1], rows[40:], rows[1::2] + rows[::2])
         for rounds, table in enumerate(changed, 41):
             events = self.events(table, rounds, "--resume=checkpoint")
@@ -70,15 +87,21 @@ class Events(unittest.TestCase):
         self.assertIn(warning, str(self.events(changed[0], 1, "--start-from=first")))
         self.assertNotIn(warning, str(self.events(rows, 1, "--start-from=first")))
 
+    def test_a_stored_run_of_reader_2_does_not_continue_with_other_inputs(self):
+        complete = [row for row in random_labels(1, 400) if "" not in row.split(",")]
+        shutil.copy(STORED / "checkpoint", self.folder)
+        events = self.events(complete, 41, "--resume=checkpoint", status=2)
+        self.assertRegex(events[-1]["text"], r"the model's parameters from \d+ to 2946")
+
     def test_a_model_of_over_a_million_parameters_continues_with_more_rows(self):
         rows = [row for row in random_labels(1, 60) if "" not in row.split(",")]
         large = "--set=model.kind=mlp", "--set=model.layers=[auto, 1100, 1000, auto]"
         self.events(rows, 2, *large)
         events = self.events(rows + rows[:9], 3, *large, "--resume=checkpoint")
         self.assertIn("continues from the model of round 2", str(events))
-        events = self.events(rows + random_labels(2, 60), 4, *large, "--resume=checkpoint",
-                             status=2)
-        self.assertRegex(events[-1]["text"], r"the model's parameters from 1126102 to \d+")
+        # Missing cells add no inputs, because the checkpoint has the schema.
+        events = self.events(rows + random_labels(2, 60), 4, *large, "--resume=checkpoint")
+        self.assertIn("continues from the model of round 3", str(events))
 
     def test_background_checkpoints_resume_to_the_same_model(self):
         rows = random_labels(1, 50)

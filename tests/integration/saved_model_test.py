@@ -128,7 +128,7 @@ class Hospitals(Cli):
 
 class Text(Cli):
     def test_escape_sequences_in_a_table_reach_neither_stdout_nor_stderr(self):
-        rows = "".join(f"{i},,{'=1+1' if i % 2 else chr(27) + '[2J'}\n" for i in range(30))
+        rows = "".join(f"{i},,{('=1+1', 'plain', chr(27) + '[2J')[i % 3]}\n" for i in range(30))
         self.write("t.csv", "x,empty\x1b[31m,kind\n" + rows + "5,,once\x1b]0;title\x07\n")
         self.write("t.yaml", "swarm: {nodes: 3}\nrounds: {max: 1}\ndata: {kind: csv, path: t.csv}\n"
                              "model: {kind: mlp, layers: [auto, 2, auto]}\n")

@@ -85,7 +85,7 @@ class Sites(unittest.TestCase):
             judged = self.command("evaluate", f"run-{name}", file, "--held-out", "--json")
             self.assertEqual(json.loads(judged.stdout)["held_out"]["classes"],
                              result["held_out"]["classes"])
-        self.assertEqual(fleet.result("a")["held_out"]["positive"]["name"], "1")
+        self.assertEqual(fleet.result("a")["held_out"]["positive"]["name"], "true")
         self.assertRegex(self.command("run", "swarm.yaml").stdout,
                          r"class +'1' +AUC 0\.[789]\d\d +average precision")
 
@@ -106,8 +106,7 @@ class Sites(unittest.TestCase):
                 [self.starling, "join", ticket, "--data", "pounds.csv"], cwd=self.folder,
                 stdout=subprocess.DEVNULL, stderr=log, env=hosts.clean_environment())
         self.assertTrue(fleet.wait_for_line("guest", lambda line: line.startswith("round ")))
-        self.assertRegex(fleet.log("guest")[:2000],
-                         r"'Weight' is 2\.[123] times as large in guest as elsewhere")
+        self.assertRegex(fleet.log("guest")[:2000], "guest: 'weight' has another scale.*another unit")
         self.assertNotIn("another unit", fleet.log("a"))
 
     def test_an_older_checkpoint_keeps_its_split_and_its_spellings(self):

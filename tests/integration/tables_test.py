@@ -4,6 +4,7 @@
 Usage: tables_test.py STARLING
 """
 import csv
+import datetime
 import io
 import json
 import pathlib
@@ -52,6 +53,11 @@ def random_labels(count):
         for _ in range(count))
 
 
+def notes_of(model):
+    content = model.read_bytes()
+    return json.loads(content[8:8 + struct.unpack("<Q", content[:8])[0]])["__metadata__"]
+
+
 SITES = {"north": plain(patients(900, 48, 1)), "south": german(patients(400, 70, 2)),
          "west": tabbed(patients(40, 60, 3))}
 NEW_ROWS = list(patients(400, 58, 4))
@@ -60,8 +66,8 @@ MEMORISE = ("--set=strategy.kind=adam", "--set=strategy.learning_rate=0.01",
 
 
 class Tables(runs.Workplace):
-    def train(self, data, *flags, edition=2, report="run", status=0):
-        self.write("t.yaml", {"swarm": {"edition": edition}, "data": data})
+    def train(self, data, *flags, report="run", status=0):
+        self.write("t.yaml", {"data": data})
         return self.call("run", "t.yaml", "--report", report, *flags, status=status)
 
     def predictions(self, model, table="new.csv"):
@@ -100,12 +106,50 @@ class Tables(runs.Workplace):
         self.train({"path": "folder", "label": "diagnosis"})
         self.assertEqual(self.result("run")["model_hash"], records[0]["model_hash"])
 
-    def test_hosts_of_edition_1_take_reader_3_together_where_reader_2_is_wrong(self):
-        swarm = {"swarm": {"nodes": 3}, "topology": {"kind": "mesh"}, "model": {"kind": "softmax"},
-                 "data": {"kind": "csv", "path": "{host}.csv", "label": "diagnosis"}}
-        for said in self.start_hosts(swarm, SITES):
-            self.assertIn("reader 2 would change the texts of its classes", said)
+    def test_hosts_with_a_table_each_keep_the_texts_of_the_classes(self):
+        swarm = {"model": {"kind": "softmax"}, "data": {"path": "{host}.csv", "label": "diagnosis"}}
+        self.start_hosts(swarm, SITES)
         self.assert_good(self.predictions("hosts/west/report"))
+
+    def test_dates_are_inputs_also_with_a_board_and_in_a_search(self):
+        draw, first = random.Random(1), datetime.date(2020, 1, 1)
+        days = [draw.randrange(1500) for _ in range(800)]
+        self.write("t.csv", "came,noise,y\n" + "".join(
+            f"{first + datetime.timedelta(day)},{draw.random():.3f},{'ab'[day > 750]}\n"
+            for day in days))
+        small = ("--set=swarm.nodes=2", "--set=topology.kind=star", "--set=rounds.max=20",
+                 "--set=model.kind=softmax", "--virtual-time")
+        for flags in ((), (*small, "--set=radio.agents=[{name: door, port: native}]"),
+                      (*small, "--set=objective.kind=training_loss", "--set=strategy.kind=pso")):
+            with self.subTest(flags=flags):
+                self.assertIn("'came': date, in days", self.train({"path": "t.csv"}, *flags))
+                self.assertGreater(self.result("run")["accuracy"], 0.9)
+
+    def test_a_quantity_is_a_regression_which_boards_reject(self):
+        draw = random.Random(1)
+        self.write("t.csv", "x,y\n" + "".join(
+            f"{x:.3f},{round(40 + 3 * x)}\n" for x in (draw.gauss(0, 1) for _ in range(800))))
+        self.train({"path": "t.csv"})
+        self.assertLess(self.result("run")["held_out"]["rmse"], 0.5)  # rounding leaves 0.29
+        said = self.train({"path": "t.csv"}, "--set=swarm.nodes=2", "--set=topology.kind=star",
+                          "--set=radio.agents=[{name: door, port: native}]", status=2)
+        self.assertIn("radio.agents need classes, and the label is a quantity", said)
+
+    def test_a_private_run_has_reader_3_and_only_the_declared_columns(self):
+        self.write("t.csv", SITES["north"])
+        self.write("t.yaml", {
+            "swarm": {"nodes": 2}, "rounds": {"max": 20}, "model": {"kind": "softmax"},
+            "data": {"path": "t.csv", "label": "diagnosis"},
+            "privacy": {"epsilon": 8, "danger_seeded_noise": True, "classes": list(CODES.values()),
+                        "columns": [{"name": "age", "mean": 50, "deviation": 12},
+                                    {"name": "smoker", "mean": 0.3, "deviation": 0.5}]}})
+        self.call("run", "t.yaml", "--report", "run")
+        notes = notes_of(self.folder / "run/model.safetensors")
+        self.assertEqual((notes["table_reader"], json.loads(notes["inputs"])),
+                         ("3", ["age", "smoker"]))
+        self.assertNotIn("table_schema", notes)
+        right = sum(one == row[-1] for one, row in zip(self.predictions("run"), NEW_ROWS))
+        self.assertGreater(right / len(NEW_ROWS), 0.85)
 
     def test_the_report_begins_with_the_table_and_survives_redrawing(self):
         said = self.train({"path": str(SAMPLES / "visits.csv"), "label": "stage"})
@@ -123,7 +167,8 @@ class Tables(runs.Workplace):
         self.write("r.csv", ",".join(f"x{i}" for i in range(41)) + "\n" + "".join(
             ",".join(f"{draw.gauss(0, 1):.3f}" for _ in range(41)) + "\n" for _ in range(60)))
         said = self.train({"kind": "csv", "path": "r.csv", "regression": True},
-                          "--set=swarm.nodes=1", "--set=model.kind=linear", edition=1)
+                          "--set=model.kind=linear", "--set=strategy.kind=sgd",
+                          "--set=data.validation_fraction=0", "--set=data.test_fraction=0.3")
         self.assertIn("worse than always predicting the mean", said)
         self.assertIn("worse than always", self.result("run")["diagnosis"])
         self.assertIn('class="badge failed"', (self.folder / "run/report.html").read_text("utf-8"))
@@ -189,9 +234,8 @@ class Tables(runs.Workplace):
         self.call("export", SAMPLES / "schema1.safetensors", "-o", "model.onnx")
         for model in SAMPLES / "schema1.safetensors", "model.onnx":
             self.assertEqual(self.predictions(model, table), expected)
-        content = (SAMPLES / "schema1.safetensors").read_bytes()
-        header = json.loads(content[8:8 + struct.unpack("<Q", content[:8])[0]])
-        self.assertEqual(json.loads(header["__metadata__"]["table_schema"])["version"], 1)
+        notes = notes_of(SAMPLES / "schema1.safetensors")
+        self.assertEqual(json.loads(notes["table_schema"])["version"], 1)
 
     def test_a_large_table_gets_larger_batches(self):
         self.write("t.csv", plain(patients(20_000, 58, 1)))

@@ -86,6 +86,7 @@ class Mappings(Case):
         for folder in "clean", "sites":
             self.write("swarm.yaml", {
                 "swarm": {"nodes": 2}, "rounds": {"max": 4}, "model": {"layers": ["auto", "auto"]},
+                "strategy": {"t_max": 4},
                 "data": {"kind": "csv", "path": folder, "label": "died", "variables": VARIABLES,
                          "derive": {"year": "year(date(seen))"}, "columns": ["-seen"]}})
             words = "run", "swarm.yaml", "--virtual-time", "--report", f"{folder}.out"

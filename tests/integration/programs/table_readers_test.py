@@ -36,12 +36,45 @@ class Samples(ProgramCase):
         return int(header["__metadata__"]["table_reader"])
 
 
+class EarlierReaders(Samples):
+    def test_a_checkpoint_of_0_5_0_resumes_with_its_reader_and_its_split(self) -> None:
+        for name, expected in self.stored("0.5.0/expected.json").items():
+            with self.subTest(name):
+                done = self.call("run", f"0.5.0/{name}.yaml", f"--resume=0.5.0/{name}.checkpoint",
+                                 "--virtual-time", "--json", "-")
+                self.assertAlmostEqual(json.loads(done.stdout)["loss"], expected, 5)
+                self.assertNotIn("data.reader", done.stderr)
+
+    def test_a_new_training_takes_reader_3_and_rejects_the_others(self) -> None:
+        for name in self.stored("0.5.0/expected.json"):
+            with self.subTest(name):
+                self.loss(f"0.5.0/{name}.yaml", "--set=data.reader=auto",
+                          "--set=checkpoint.every=1", f"--set=checkpoint.path={name}.state")
+                saved = (self.folder / f"{name}.state").read_bytes()
+                self.assertIn(b'"table_reader":"3"', saved)
+                self.assertEqual(b"table_schema" in saved, name != "private")
+                for reader in 1, 2:
+                    said = self.call("run", f"0.5.0/{name}.yaml", f"--set=data.reader={reader}",
+                                     status=2).stderr
+                    self.assertRegex(said, f"(?s)reader {reader} only continues.*remove the key")
+
+    def test_a_run_from_a_model_of_reader_2_keeps_its_layers_and_held_out_rows(self) -> None:
+        words = "0.5.0/plain.yaml", "--set=checkpoint.every=1", "--set=checkpoint.path=state"
+        done = self.call("run", *words, "--start-from=0.5.0/plain", "--set=rounds.max=2",
+                         "--report=next")
+        self.assertNotIn("warning", done.stderr)
+        self.assertEqual(self.stored("next/held_out.json"),
+                         self.stored("0.5.0/plain/held_out.json"))
+        self.loss(*words, "--resume=state", "--report=resumed")
+        self.assertEqual([self.recorded_reader(run) for run in ("next", "resumed")], [2, 2])
+
+
 class Texts(Samples):
     def test_a_convolution_on_a_small_table_resumes_with_and_without_its_shape(self) -> None:
         expected = self.stored("0.3.0/expected.json")["pixels.checkpoint"]
         resume = "--resume=0.3.0/pixels.checkpoint"
-        for flags in [resume], [resume, "--set=data.shape=[4, 4]"], ["--set=data.reader=1"]:
-            self.assertAlmostEqual(self.loss("pixels.yaml", *flags), expected, 5)
+        for flags in [], ["--set=data.shape=[4, 4]"], ["--set=data.reader=1"]:
+            self.assertAlmostEqual(self.loss("pixels.yaml", resume, *flags), expected, 5)
         self.call("run", "pixels.yaml", resume, "--set=data.shape=[2, 8]", status=2)
 
     def test_named_pixels_and_a_chessboard_need_no_shape(self) -> None:
@@ -95,7 +128,9 @@ class Typed(Samples):
     def test_new_files_record_their_reader_which_wins_over_the_flag(self) -> None:
         for release, reader in READERS.items():
             own, other = f"--set=data.reader={reader}", f"--set=data.reader={3 - reader}"
-            self.loss("swarm.yaml", own, "--set=rounds.max=2", f"--report=run{reader}")
+            self.loss("swarm.yaml", own, f"--start-from={release}", "--set=rounds.max=1",
+                      "--set=strategy.kind=sgd", "--set=strategy.learning_rate=1e-9",
+                      f"--report=run{reader}")
             self.call("export", f"run{reader}", "-o", f"{reader}.onnx")
             self.call("program", "run", "cox", "--formula", "Surv(age, y) ~ smokes", own,
                       "--data", "visits.sav", *NO_CELL_RULE, "--json", "cox.json")
@@ -167,11 +202,12 @@ class Typed(Samples):
         self.assertAlmostEqual(results["coefficients"][2]["estimate"],
                                self.stored("0.3.0/stay.json")["coefficients"][2]["estimate"], 10)
 
-    def test_a_host_stops_if_another_would_read_its_table_differently(self) -> None:
+    def test_a_host_says_if_another_reads_its_table_differently(self) -> None:
         fleet = self.two_hosts("swarm: {nodes: 2}\nrounds: {max: 2}\nmodel: {kind: softmax}\n"
                                "data: {kind: csv, path: '{host}.sav', label: y}\n")
-        fleet.start()
-        self.assertEqual(fleet.wait("b"), {"b": 2})
+        fleet.flags["b"] = ["--set=data.reader=2"]
+        fleet.start(more=("--start-from=0.3.0",))
+        self.assertEqual(fleet.wait(), {"a": 0, "b": 0})
         self.assertIn("host a has table reader 1, and the readers differ in column 'stay'",
                       fleet.log("b"))
 

@@ -1,0 +1,6 @@
+swarm: {edition: 2, nodes: 2}
+topology: {kind: star}
+rounds: {max: 4}
+model: {kind: softmax}
+data: {kind: csv, path: patients.csv, label: y, columns: [came, dose]}
+radio: {agents: [{name: door, port: native}]}
