@@ -86,14 +86,14 @@ PROVOKED = {
         f"{RUN} --set data.kind=idx --set data.path=mnist",
     "expected a table, found an empty file": f"{TABLE} --set data.path=empty.csv",
     "expected a label column and at least one more": f"{TABLE} --set data.path=narrow.csv",
-    "columns as in the header, found …": f"{TABLE} --set data.path=ragged.csv",
+    "expected … columns, found …": f"{TABLE} --set data.path=ragged.csv",
     "expected a closing quote": f"{TABLE} --set data.path=quote.csv",
     "expected a number in column …": f"{TABLE} --set data.path=typo.csv",
     "whether a comma stands before fractions or between thousands":
         f"{TABLE} --set data.path=decimal.csv",
     "expected one column named … found none": f"{TABLE} --set data.label=knd",
-    "expected at least two different labels": f"{TABLE} --set data.path=constant.csv",
-    "expected classes with some rows each": f"{TABLE} --set data.path=real.csv",
+    "the label, needs two classes": f"{TABLE} --set data.path=constant.csv",
+    "classes with some rows each": f"{TABLE} --set data.path=real.csv",
     "nodes, an example for each": f"{RUN} --set swarm.nodes=500",
     "is far outside the training range": "predict model far.csv",
     "the loss grew from … to …":
