@@ -316,11 +316,13 @@ std::string release_model(const std::string& bytes) {
                                        "table_variables"});
   auto model = optimizers::from_safetensors(bytes);
   if (!model) throw std::runtime_error(model.error());
-  // Only with a typed schema are all sites of a release that lets these leave, as equal files need.
+  // Sites of release 0.5.0 let these leave only with a typed schema, and all need equal files.
   constexpr auto with_schema = std::to_array<std::string_view>(
       {optimizers::schema_key, optimizers::reader_key, "table_where"});
   const bool is_typed = model->metadata.contains(optimizers::schema_key);
   std::erase_if(model->metadata, [&](const auto& entry) {
+    // A private model has no schema. Those sites take no part in one with reader 3.
+    if (entry.first == optimizers::reader_key && entry.second == "3") return false;
     return std::ranges::count(may_be_released, entry.first) == 0 &&
            !(is_typed && std::ranges::count(with_schema, entry.first) > 0);
   });

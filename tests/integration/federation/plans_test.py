@@ -68,9 +68,19 @@ class Plans(consortium.Consortium):
             self.approve(new := self.submit(code, file="code.yaml"), *THREE)
             for run in new, self.submit_stored(code, file="code.yaml"):
                 shares = run == new and code.startswith("--script")
-                self.assertEqual("script.share_attached" in self.settings(run), shares)
+                for key in "script.share_attached", "data.reader":
+                    self.assertEqual(key in self.settings(run), shares)
                 for text in self.ran_with(run):
                     self.assertEqual("share_attached: true" in text, shares)
+
+    def test_a_private_model_keeps_its_reader(self):
+        self.found()
+        self.verified(run := self.submit(file="private.yaml"))
+        self.assertEqual(self.settings(run)["data.reader"], "3")
+        self.assertRegex((self.folder / run / "model.safetensors").read_bytes(),
+                         rb'"table_reader": ?"3"')
+        self.verified(self.submit(file=run))
+        self.verified(self.submit(f"--start-from={run}"))
 
     def test_nothing_overrides_the_file_of_a_plan(self):
         self.assertIn("--plan", self.call("node", "swarm.yaml", "--as=north", "--plan",

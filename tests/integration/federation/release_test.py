@@ -134,7 +134,12 @@ class Release(consortium.Consortium):
             self.assertEqual(self.verified(run)["result_signers"], list(THREE))
             self.assertNotIn("another model", self.said)
             (self.folder / run).rename(self.folder / f"by-{self.starling.name}")
-            self.assertIn("epsilon", self.verified(self.submit(file="private.yaml"))["figures"])
+            if self.starling == current:
+                self.assertRegex(self.lab("submit", "private.yaml", status=2),
+                                 "(north|west) runs release 0.5.0, .* for private models")
+            else:
+                private = self.submit(file="private.yaml")
+                self.assertIn("epsilon", self.verified(private)["figures"])
             self.assertIn("weight", self.call("program", "run", *FORMULA, "--data=patients",
                                               "--as=lab"))
         self.assertNotRegex("".join(log.read_text() for log in self.folder.glob("*.log")),
@@ -155,6 +160,8 @@ class Release(consortium.Consortium):
             self.assertEqual(self.verified(masked)["result_signers"], list(THREE))
             self.assertEqual("secure_aggregation.wide_statistics" in self.settings(masked),
                              submit == self.submit)
+        self.assertIn("north runs release 0.5.0, which has no table reader 3 for scripts", self.lab(
+            "submit", "code.yaml", "--script=script.py", "--where=age > 0", status=2))
         for code in "--script=script.py", "--code=client":
             self.approve(new := self.submit(code, file="code.yaml"), *THREE)
             for run in new, self.submit_stored(code, file="code.yaml"):

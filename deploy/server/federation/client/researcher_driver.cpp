@@ -17,6 +17,7 @@
 #include "deploy/server/federation/plan/plan_settings.hpp"
 #include "deploy/server/federation/plan/table_settings.hpp"
 #include "messages/text/hexadecimal.hpp"
+#include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 
@@ -177,9 +178,25 @@ void choose_sites(const submission& what, const json& known, const roster& membe
   plan.roster_version = members.version;
 }
 
-/// A private model has the declared columns in place of a schema.
-bool has_typed_model(const run_plan& trained) {
-  return trained.settings.contains("data.reader") && !options_of(trained).privacy.enabled();
+bool has_reader_3(const fs::path& model) {
+  auto notes = notes_of_model(model);
+  return notes.contains(optimizers::schema_key) || notes[optimizers::reader_key] == "3";
+}
+
+/// Release 0.5.0 denies a script's reader, and leaves it out of a private model. A script that may
+/// have no table at all runs there without the key.
+void fit_reader_to_sites(const json& known, run_plan& plan) {
+  if (!plan.settings.contains("data.reader")) return;
+  for (const auto& site : known) {
+    const auto name = site.value("name", "");
+    if (!std::ranges::contains(plan.sites, name) || !site.value("version", "").starts_with("0.5."))
+      continue;
+    if (plan.has_script() && !needs_table(plan)) return void(plan.settings.erase("data.reader"));
+    require(!plan.has_script() && !options_of(plan).privacy.enabled(),
+            name + " runs release 0.5.0, which has no table reader 3 for " +
+                (plan.has_script() ? "scripts" : "private models") +
+                "\nhint: upgrade that site, or name the others in --sites");
+  }
 }
 
 /// Gives the plan today's defaults, as far as its starting model allows.
@@ -289,12 +306,11 @@ json researcher::sign(const submission& what) {
   const auto known = hub_.ask("GET", "sites");
   const auto members = hub_.merge_rosters(known);
   if (!base.project.empty()) members.require_project(base.project, self_.name);
-  // A model without a typed schema continues with the reader that it was trained with.
+  // A model of an earlier reader continues with the reader that it was trained with.
   const bool starts_untyped =
-      !what.start_from.empty() &&
-      !(names_run(what.start_from)
-            ? has_typed_model(inspect(what.start_from).plan)
-            : notes_of_model(start_model_in(what.start_from)).contains(optimizers::schema_key));
+      !what.start_from.empty() && !base.has_code() &&
+      !(names_run(what.start_from) ? inspect(what.start_from).plan.settings.contains("data.reader")
+                                   : has_reader_3(start_model_in(what.start_from)));
   std::set<std::string> seen;
   auto plans = json::array();
   for (const auto& values : configured(combinations(varied))) {
@@ -303,6 +319,7 @@ json researcher::sign(const submission& what) {
     if (!varied.empty()) plan.label += ' ' + in_words(varied, values);
     choose_sites(what, known.at("sites"), members, plan);
     if (what.repeats.empty()) add_defaults_for(!starts_untyped, plan);
+    fit_reader_to_sites(known.at("sites"), plan);
     if (!seen.insert(as_text(plan)).second) plan.nonce = fresh_id();  // a value is given twice
     plans.push_back(signed_json("plan 1", plan, *self_.key));
     const auto signed_plan = run_plan::read(plans.back());

@@ -86,7 +86,7 @@ void review_data(const run_plan& plan, const swarm_options& options, const site_
               (plan.has_script() && rules.isolation.value_or(false)),
           "code would see all columns, and only some may be used (accepted: a script at a site "
           "that isolates code)");
-  if (plan.has_code() && data_settings(plan).empty()) return;
+  if (plan.has_code() && !needs_table(plan)) return;
   for (const auto& column : columns_of_cohort(options)) require_column(data, column);
   if (plan.kind != run_kind::evaluation || plan.settings.contains("data.where"))
     require(plan.settings.value("data.kind", json("csv")) == data.kind,
@@ -136,7 +136,9 @@ void review_evaluation(const std::string& bytes, const site_dataset& data, bool 
       "with noise, each row is read by itself, so a model needs named inputs, none for missing "
       "cells, and no data.variables");
   const bool is_typed = notes.erase(optimizers::schema_key) > 0;  // see `review_schema`
-  if (is_typed && notes[optimizers::reader_key] == "3") notes.erase(optimizers::reader_key);
+  if (const auto reader = notes.find(optimizers::reader_key);
+      reader != notes.end() && reader->second == "3")
+    notes.erase(reader);
   if (is_typed) notes.erase("table_where");
   if (data.columns.empty()) notes.erase("table_variables");  // a training may declare them too
   for (const auto& note : notes)

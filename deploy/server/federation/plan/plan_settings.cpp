@@ -166,9 +166,11 @@ json swarm_settings(const run_plan& plan, const names& sites) {
     all.emplace("checkpoint.every", 1);
     all.emplace("topology.kind", "star");
   }
-  if (!plan.has_code() || !data_settings(plan).empty()) {
+  if (!plan.has_code() || needs_table(plan)) {
     all.emplace("data.kind", "csv");
     all["data.path"] = "{host}";
+  } else {
+    all.erase("data.reader");
   }
   return all;
 }
@@ -189,8 +191,8 @@ bool applies_to(const run_plan& plan, const std::string& path) {
       return path == "data.variables";
     case run_kind::client:
       if (!path.starts_with("data.")) return !path.starts_with("program.");
-      return plan.has_script() &&
-             is_among({"data.kind", "data.label", "data.columns", "data.variables", "data.where"});
+      return plan.has_script() && is_among({"data.kind", "data.label", "data.columns",
+                                            "data.variables", "data.where", "data.reader"});
     case run_kind::flower:
       break;
   }
@@ -210,6 +212,7 @@ void add_defaults(run_plan& plan) {
     plan.settings[one.key] = json_of(parse_document(one.value, one.key).value());
     drop_keys_of_other_kinds(plan, one.key, one.value);
   }
+  if (plan.has_script()) plan.settings.emplace("data.reader", "3");  // it may call `table()`
 }
 
 swarm_options options_of(const run_plan& plan) {

@@ -101,10 +101,7 @@ void write_swarm_file(const run_task& task) {
     if (plan.kind == run_kind::training && task.sites[i] == task.self.name)
       host["columns"] = task.data.factors;
   }
-  if (!plan.has_code()) settings.update(task.data.format);
-  // Reader 3 has the cells of reader 2.
-  if (plan.settings.contains("data.reader") && settings["data.reader"] != "1")
-    settings["data.reader"] = plan.settings.at("data.reader");
+  if (!plan.has_code()) add_site_format(task.data, settings);
   if (plan.has_script()) place_script(task, settings);
   const auto options = options_in(settings);
   if (options.checkpoint.every > 0) settings["checkpoint.path"] = "checkpoint";

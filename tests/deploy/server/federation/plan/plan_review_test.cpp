@@ -36,6 +36,7 @@ TEST_CASE("federation: a script shares a second module only if its plan says so"
   deploy::federation::add_defaults(plan);
   CHECK(plan.settings == fed::json{{"script.file", "train.py"},
                                    {"data.label", "heart"},
+                                   {"data.reader", "3"},
                                    {"script.wait_for_model", "true"},
                                    {"script.share_attached", "true"}});
   CHECK(static_cast<bool>(deploy::federation::options_of(plan).script.share_attached));
