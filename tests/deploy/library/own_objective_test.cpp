@@ -99,6 +99,8 @@ TEST_CASE("no optimizer ends worse than its starting point") {
 }
 
 TEST_CASE("a starting point outside the search space is rejected") {
-  for (const auto& point : std::vector<std::vector<double>>{{1}, {1, 2, 3}, {0, 10.5}, {NAN, 0}})
-    CHECK_THROWS_AS(search_from(point, strategy::pso{}), invalid_swarm);
+  for (const auto& point : std::vector<std::vector<double>>{{1}, {1, 2, 3}, {0, 10.5}, {NAN, 0}}) {
+    for (const bool shared : {false, true})
+      CHECK_THROWS_AS(search_from(point, strategy::pso{}, shared), invalid_swarm);
+  }
 }
