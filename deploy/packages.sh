@@ -93,7 +93,7 @@ missing_toolchain() {
   esac
 }
 
-# require_toolchains NAME…: fails, and names each that is missing or too old. apt does not have them.
+# require_toolchains NAME…: fails, and names each that is missing or too old. apt has none.
 require_toolchains() {
   local name missing
   missing=$(for name in "$@"; do missing_toolchain "$name"; done)

@@ -326,6 +326,7 @@ nav:
           - docs/decisions/0061-boards-share-a-channel.md
           - docs/decisions/0062-the-record-is-the-state.md
           - docs/decisions/0063-a-model-without-a-witness.md
+          - docs/decisions/0065-one-set-of-defaults.md
           - docs/decisions/0066-one-generation-of-toolchains.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import pathlib
+import shutil
 import struct
 import subprocess
 import sys
@@ -14,6 +15,8 @@ import tempfile
 import unittest
 
 import torch
+
+from torchscript import modules
 
 BINARY = pathlib.Path(sys.argv[1]).resolve()
 
@@ -49,11 +52,8 @@ class Modules(unittest.TestCase):
                               capture_output=True, text=True, check=False)
 
     def test_a_module_learns_beside_liars(self) -> None:
-        torch.manual_seed(3)
-        net = torch.nn.Sequential(
-            torch.nn.Conv2d(1, 8, 3, padding=1), torch.nn.BatchNorm2d(8), torch.nn.ReLU(),
-            torch.nn.MaxPool2d(2), torch.nn.Flatten(), torch.nn.Linear(8 * 36, 10))
-        torch.jit.script(net).save(str(self.folder / "net.pt"))
+        net = modules.convolutional()
+        shutil.copy(modules.HERE / "convolutional.pt", self.folder / "net.pt")
         done = self.run_swarm(15)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertGreater(json.loads(done.stdout)["accuracy"], 0.85)
@@ -64,8 +64,8 @@ class Modules(unittest.TestCase):
         self.assertFalse(torch.equal(learned["1.running_mean"], torch.zeros(8)))
 
     def test_weights_are_the_same_bits(self) -> None:
-        net = torch.nn.Sequential(torch.nn.Flatten(), torch.nn.Linear(144, 10))
-        torch.jit.script(net).save(str(self.folder / "net.pt"))
+        net = modules.linear()
+        shutil.copy(modules.HERE / "linear.pt", self.folder / "net.pt")
         done = self.run_swarm(1, strategy={"learning_rate": 1e-30, "local_steps": 1},
                               adversaries={"count": 0}, aggregation={"rule": "median"})
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -73,7 +73,7 @@ class Modules(unittest.TestCase):
             self.assertTrue(torch.equal(one, net.state_dict()[name]), name)
 
     def test_what_does_not_fit_is_refused(self) -> None:
-        torch.jit.script(torch.nn.Linear(3, 2)).save(str(self.folder / "net.pt"))
+        shutil.copy(modules.HERE / "too_small.pt", self.folder / "net.pt")
         done = self.run_swarm(1)
         self.assertEqual(done.returncode, 2)
         self.assertIn("net.pt: ", done.stderr)
