@@ -219,15 +219,20 @@ class Learning(Oracle):
         test, train = table[table.index % 4 == 0], table[table.index % 4 != 0]
         self.deal(train)
         inputs = VISITS.split(" + ")
-        for words, settings in (((), {"tree_method": "exact"}),
-                                (("--bins", 64, "--binning", "equal"),
-                                 {"tree_method": "hist", "max_bin": 64})):
+        low, high = train[inputs].min(), train[inputs].max()
+        # XGBoost has only bins at quantiles, so it gets the inputs already in equal ones.
+        equal = np.floor((table[inputs] - low) / (high - low) * 64).clip(0, 63)
+        for words, settings, given in (
+                ((), {"tree_method": "exact"}, table[inputs]),
+                (("--bins", 64), {"tree_method": "hist", "max_bin": 64}, table[inputs]),
+                (("--bins", 64, "--binning", "equal"), {"tree_method": "exact"}, equal)):
             self.fit("boosted_trees", "--formula", f"visited ~ {VISITS}", "--family", "binomial",
                      "--trees", 50, "--depth", 4, "--rate", 0.3, *words, *NO_CELL_RULE)
             ours = metrics.roc_auc_score(test.visited, self.predicted(test).probability)
             fit = xgboost.XGBClassifier(n_estimators=50, max_depth=4, learning_rate=0.3, n_jobs=1,
-                                        **settings).fit(train[inputs], train.visited)
-            theirs = metrics.roc_auc_score(test.visited, fit.predict_proba(test[inputs])[:, 1])
+                                        **settings).fit(given.loc[train.index], train.visited)
+            theirs = metrics.roc_auc_score(test.visited,
+                                           fit.predict_proba(given.loc[test.index])[:, 1])
             print(f"AUC {ours:.4f} with {words}, XGBoost {theirs:.4f} with {settings}")
             self.assertGreaterEqual(ours, theirs - 0.01)
 
