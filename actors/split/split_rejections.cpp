@@ -70,7 +70,7 @@ void reject_split_rounds(std::vector<incompatibility>& rows) {
       {vote,
        by_loss,
        alone,
-       {"hosts.agree_on_model", [](facts f) { return f.options.hosts.agree_on_model; }},
+       {"hosts.agree_on_model", [](facts f) -> bool { return f.options.hosts.agree_on_model; }},
        {"the program's own metrics or round stages",
         [](facts f) { return f.own.metrics || !f.own.stages.empty(); }}},
       "it needs the whole model in one place");

@@ -342,7 +342,7 @@ void reject_texts(rejection_rows& rows) {
 }
 
 void reject_sparse_links(rejection_rows& rows) {
-  constexpr feature sparse{"hosts.sparse", [](facts f) { return f.options.hosts.sparse; }};
+  constexpr feature sparse{"hosts.sparse", [](facts f) -> bool { return f.options.hosts.sparse; }};
   rows.push_back({sparse,
                   {"a topology without fixed neighbours",
                    [](facts f) {
@@ -391,7 +391,7 @@ void reject_operation(rejection_rows& rows) {
                             [](facts f) { return !f.options.hosts.backup_roots.empty(); }};
   exclude(rows, backups, {peers}, "there is no root");
   constexpr feature through_root{"hosts.through_root",
-                                 [](facts f) { return f.options.hosts.through_root; }};
+                                 [](facts f) -> bool { return f.options.hosts.through_root; }};
   exclude(rows, through_root, {peers, hierarchy, backups, moves},
           "hosts other than the root's must reach each other");
   reject_sparse_links(rows);
@@ -410,7 +410,8 @@ void reject_operation(rejection_rows& rows) {
   exclude(rows, backups,
           {{"privacy.unit: member", [](facts f) { return f.options.privacy.protects_members(); }}},
           "the privacy ledger stays on the root's host");
-  exclude(rows, {"hosts.agree_on_model", [](facts f) { return f.options.hosts.agree_on_model; }},
+  exclude(rows,
+          {"hosts.agree_on_model", [](facts f) -> bool { return f.options.hosts.agree_on_model; }},
           {particles, personal}, "the nodes do not train one model");
   rows.push_back({{"objective.start", [](facts f) { return !f.options.start_point.empty(); }},
                   {"objective.kind: none", [](facts f) { return f.task_known() && !f.searches; }},
