@@ -93,8 +93,7 @@ async function takePart(channel, self, peer, swarm, topology) {
   const tell = (phase, round) =>
     channel.send(session.seal(1, pack([STATUS, [phase, false, round]])));
   const settings = `swarm.name: ${swarm}\nswarm.nodes: 3\nmodel.kind: softmax\n` +
-    `${topology === 'mesh' ? '' : `topology.kind: ${topology}\n`}healing 1: yes\n` +
-    'protocol 4: yes\ncontinue with: majority\n';
+    `topology.kind: ${topology}\nhealing 1: yes\nprotocol 4: yes\ncontinue with: majority\n`;
   channel.send(session.seal(POSTING, pack(
     [POSTING, posting(self, 1, swarm, 'starling/settings/1', Buffer.from(settings), now)])));
   const first = session.seal(1, pack([STATUS, [READY, false, 0]]));
