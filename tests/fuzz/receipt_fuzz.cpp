@@ -1,6 +1,7 @@
 // Any bytes as a receipt and as a pointer that a worker has signed, and as a command's output.
 
 #include "actors/jobs/dispatcher/receipts.hpp"
+#include "actors/jobs/format/signed_document.hpp"
 #include "actors/jobs/store/pointer_table.hpp"
 #include "actors/network/peer/interface/peer_ticket.hpp"
 #include "tests/fuzz/require.hpp"
@@ -33,8 +34,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::string stored;
   accepted_or_rejected([&] { stored = verified_result(result).answer.receipt; });
   // What is stored must verify again when a client checks the job.
-  if (!stored.empty()) require(verified_result(parse_object(stored), "").answer.id == result.id);
-  accepted_or_rejected([&] { verified_result(document, ""); });
+  if (!stored.empty()) require(verified_json("receipt", parse_object(stored)).at("job") == "job");
+  accepted_or_rejected([&] { verified_json("receipt", document); });
   accepted_or_rejected([&] { verified_pointer(document); });
   accepted_or_rejected([&] { files_in_output(text); });
   return 0;
