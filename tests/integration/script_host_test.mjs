@@ -16,7 +16,7 @@ import {ConnectionKey, greeting, Identity, pack, posting, readRegistration, Real
 const [READY, RUNNING, FINISHED] = [0, 1, 2];
 const [GREETING, PARCEL, CREDIT] = [0, 1, 2];
 const [LETTER, STATUS, POSTING, FORWARDED_LIST] = [0, 1, 6, 10];
-const [MODEL_UPDATE, START_ROUND, MODEL_SNAPSHOT, SHARD_LIST] = [1, 2, 4, 14];
+const [MODEL_UPDATE, START_ROUND, MODEL_SNAPSHOT, MODEL_REQUEST, SHARD_LIST] = [1, 2, 4, 10, 14];
 const PARAMETERS = 784 * 10 + 10;  // of a softmax
 const ROUNDS = 5;
 const starling = path.resolve(process.argv[2]);
@@ -113,6 +113,11 @@ async function takePart(channel, self, peer, swarm, topology) {
     }
     const [from, to, [content, update]] = fields;
     if (content === MODEL_SNAPSHOT) continue;
+    if (content === MODEL_REQUEST) {  // from a root that begins; this node holds no model
+      channel.send(session.seal(16 + MODEL_SNAPSHOT,
+        pack([LETTER, [2, from, [MODEL_SNAPSHOT, [0, Buffer.alloc(0)]]]])));
+      continue;
+    }
     if (content === START_ROUND) {
       const [round, model] = update;
       const parameters = model.length > 0 ? model : Buffer.alloc(PARAMETERS * 4);
