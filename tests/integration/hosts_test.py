@@ -424,7 +424,8 @@ class Hosts(unittest.TestCase):
         self.addCleanup(relay.close)
         self.fleet.addresses[0] = f"127.0.0.1:{relay.port}"
         self.fleet.flags["a"] = ["--listen", f"127.0.0.1:{port}"]
-        self.fleet.write(SWARM)
+        # With a majority rule, a would dial the others at once, and so pass the relay by.
+        self.fleet.write(SWARM + "  continue_with: quorum\n")
         alone = self.in_one_process()
         self.fleet.start()
         self.all_succeed()

@@ -97,7 +97,7 @@ class OneResult(unittest.TestCase):
         self.assertIn(self.swarm_model("abcdef")["hash"], self.take_result("b"))
         self.assertEqual((self.folder / "taken/model.safetensors").read_bytes(),
                          (self.folder / "c/swarm_model.safetensors").read_bytes())
-        self.fleet.start(more=flags("topology.kind=ring"))
+        self.fleet.start(more=flags("topology.kind=ring", "hosts.agree_on_model=false"))
         self.swarm_model("abcdef")
         self.assertIn("has no agreed model", self.take_result("b", "none", status=1))
 
@@ -176,7 +176,8 @@ class OneResult(unittest.TestCase):
         self.assertEqual(len({self.fleet.result(name)["model_hash"] for name in "bcdef"}), 5)
         self.assertEqual(len({(self.folder / name / "swarm_model.safetensors").read_bytes()
                               for name in "bcdef"}), 1)
-        self.assertIn("name b/swarm_model.safetensors", self.call("predict", "b", "b.csv"))
+        self.assertEqual(self.call("predict", "b", "b.csv"),
+                         self.call("predict", "b/swarm_model.safetensors", "b.csv"))
         found = [json.loads(self.call("evaluate", f"{name}/swarm_model.safetensors", f"{name}.csv",
                                       "--held-out", "--json")) for name in "bcdef"]
         right = sum(one["accuracy"] * one["examples"] for one in found)
@@ -285,7 +286,7 @@ class OneResult(unittest.TestCase):
         self.call("run", "kg.yaml", "--report", "first")
         self.call("predict", "first", "kg.csv")
         self.assertIn("'w' in 'kg'", self.call("predict", "first", "lb.csv", status=2))
-        self.assertIn("'w' in 'kg'", self.call("run", "lb.yaml", "--start-from", "first"))
+        self.assertIn("'w' in 'kg'", self.call("run", "lb.yaml", "--start-from", "first", status=2))
 
 
 if __name__ == "__main__":

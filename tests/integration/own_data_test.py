@@ -208,8 +208,7 @@ class OwnData(unittest.TestCase):
         fleet.start()
         self.ended(fleet, 2)
         for name in fleet.names:
-            self.assertIn("a: classes in 'outcome'\n  b: classes in 'diagnosis'\n  "
-                          "c: classes in 'outcome'", fleet.log(name))
+            self.assertIn("a: 'outcome'\n  b: 'diagnosis'\n  c: 'outcome'", fleet.log(name))
 
     def test_a_host_that_comes_back_reads_its_table_as_the_others_do(self):
         fleet = self.fleet_of(3)
