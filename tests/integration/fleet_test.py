@@ -4,6 +4,7 @@
 Usage: fleet_test.py here|ssh STARLING [UNITTEST OPTION]…
 Exit status 77: namespaces or SSH servers cannot be made here.
 """
+import ctypes
 import json
 import os
 import pathlib
@@ -137,8 +138,10 @@ class Fleet(unittest.TestCase):
         """Descriptors that are readable once the nodes have ended, then those of their guards."""
         nodes = [self.node(name) for name in names]
         guards = [int(pathlib.Path(f"/proc/{node}/stat").read_text().split()[3]) for node in nodes]
-        opened = [os.pidfd_open(process) for process in (*nodes, *guards)]
+        # A Python that was built for older kernels has no os.pidfd_open.
+        opened = [ctypes.CDLL(None).pidfd_open(process, 0) for process in (*nodes, *guards)]
         for one in opened:
+            self.assertGreaterEqual(one, 0, "a node or its guard has ended already")
             self.addCleanup(os.close, one)
         return opened
 
