@@ -58,6 +58,6 @@ TEST_CASE("false credit is harmless") {
   actors::link_meter meter;
   meter.sent(1 << 19, {});
   CHECK(meter.credited(~std::uint64_t{0}, messages::time_point(60s)));
-  CHECK(meter.window() == 4 * actors::link_meter::parcel_min);
+  CHECK(meter.window() == 3 * (1 << 19) + (1 << 19) / 300);  // three round trips, and 0.2 s
   CHECK(!meter.credited(1 << 20, messages::time_point(61s)));
 }
