@@ -92,7 +92,7 @@ result<std::vector<source>, table_fault> find_sources(const std::vector<std::str
 }
 
 result<plan_of_reading, table_fault> plan_for(const std::vector<std::string>& names,
-                                              const table_schema& schema) {
+                                              const table_schema& schema, reader_version reader) {
   plan_of_reading out;
   out.choice.columns.resize(names.size(), {.read = false});
   const auto read = [&](std::size_t column, use type) {
@@ -111,12 +111,14 @@ result<plan_of_reading, table_fault> plan_for(const std::vector<std::string>& na
     if (!out.choice.columns[one.column].read) read(one.column, use::text);
   }
   const auto& scaling = schema.scaling;
+  // With reader 3, only a private run has no typed schema. It may declare a scale for any column.
+  const bool is_declared = reader == reader_version::v3;
   for (std::size_t i = 0; i < out.sources.size(); ++i) {  // a column of 0 and 1 is never scaled
     const bool scaled =
         i < scaling.offset.size() && (scaling.offset[i] != 0 || scaling.factor[i] != 1);
     auto& column = out.choice.columns[out.sources[i].column];
     if (out.sources[i].what == source::kind::number)
-      column.booleans = !scaled && column.type == use::number;
+      column.booleans = (!scaled || is_declared) && column.type == use::number;
   }
   if (out.label && out.choice.columns[*out.label].read) {
     return failure{table_fault{0, "a label that the model does not learn from",
@@ -153,7 +155,7 @@ result<found_columns, table_fault> find_columns(const table_text& table,
     auto how = dialect_of(table, options);
     if (!how) return failure{how.error()};
     how->empty_rows = true;
-    auto plan = plan_for(how->names, schema);
+    auto plan = plan_for(how->names, schema, options.reader);
     if (!plan) return failure{plan.error()};
     for (const auto& said : options.columns) {
       const auto at = find_column(how->names, said.name);

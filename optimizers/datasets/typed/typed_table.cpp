@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "optimizers/core/data/input_file.hpp"
+#include "optimizers/datasets/dictionary/mapping.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 
 namespace starling::optimizers {
@@ -35,6 +36,10 @@ messages::result<typed_table, data_error> typed_table::open(const starling::data
   if (!table) return messages::failure{table.error()};
   auto source = prepare_columns(*table, options);
   if (!source) return messages::failure{error_in_table(options, source.error())};
+  if (!options.in_memory) {
+    for (auto& remark : remarks_on_foreign_mappings(options))
+      source->remarks.push_back(std::move(remark));
+  }
   auto format = options.in_memory ? "columns in memory" : table->origin().format;
   if (table->origin().decimal == ',') format += ", decimal comma";
   return typed_table(options, *std::move(source), std::move(format));

@@ -192,7 +192,8 @@ class Typed(Samples):
             self.call("program", "approve", "p.onnx", f"--key={name}.key", "--runs=2")
         fleet.start()
         self.assertNotIn(0, fleet.wait().values())
-        self.assertIn("differ in column 'stay'; set data.reader", fleet.log("b"))
+        self.assertIn("differ in column 'stay'; give all hosts the same data.reader",
+                      fleet.log("b"))
         fleet.forget()
         fleet.flags["b"] = fleet.flags["a"]
         fleet.start()
