@@ -48,7 +48,7 @@ class Jobs(standing.Standing):
         until(lambda: api.metric("workers") == 2)
         job = api.submit(module("(loop (br_if 0 (i32.load (local.get 0)))) (i32.const 35)"),
                          dataset=[0, 1], instructions=1e18, seconds=600)
-        said = until(lambda: (now := api("GET", f"jobs/{job}"))["items_done"] == 1 and now)
+        said = until(lambda: (now := api("GET", f"jobs/{job}")).get("total_sum") and now)
         self.assertEqual((api.status, said["total_sum"], said["missing_shards"]), (206, 35, [1]))
         self.assertEqual(self.job("cancel", job), "cancelled")
 
