@@ -3,6 +3,7 @@
 #include <regex>
 
 #include "actors/core/checkpoint/save_schedule.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/library/swarm_builder.hpp"
 #include "tests/simulation/pair_runs.hpp"
 
@@ -69,7 +70,7 @@ TEST_CASE("emulated delays: the default deadline waits for them in every topolog
     const auto undelayed = run_small({topology.settings});
     for (const std::string_view delay : delays) {
       INFO(topology.name, ": ", delay);
-      const auto run = run_small({topology.settings, delay, "rounds.deadline=2s"});
+      const auto run = run_small({topology.settings, delay});
       CHECK(run.stopped_by == stop_reason::rounds_done);
       CHECK(run.model_hash == undelayed.model_hash);
       CHECK(run.virtual_seconds >= 18);
@@ -167,17 +168,22 @@ TEST_CASE("emulated delays: a snapshot resumes whether or not the next run waits
 }
 
 TEST_CASE("emulated delays: a snapshot of a run that did not wait goes on without waiting") {
-  outcome run{.options = read_options(small_task, {"rounds.max=6; rounds.quorum=0.5; swarm.nodes=4",
-                                                   "topology.kind=star; faults.work=300ms",
-                                                   "faults.slow=3; faults.slow_factor=10",
-                                                   "rounds.deadlines_missed_max=100"})};
-  run.options.checkpoint.every = checkpoint_every;
-  run.options.rounds.deadline_given = true;
-  run.result = run_plan(actors::prepare(run.options).run, run.checkpoints);
-  run.options.rounds.deadline_given = false;
-  CHECK(resumed(run, run.checkpoints.at(0)).model_hash == run.result.model_hash);
-  std::vector<actors::checkpoint> others;
-  CHECK(run_plan(actors::prepare(run.options).run, others).model_hash != run.result.model_hash);
+  for (const std::string_view links :
+       {"links.emulate.latency=1s; links.emulate.jitter=2s; links.emulate.loss=0.2",
+        "links.emulate.latency=600ms; links.emulate.jitter=200ms; coordination.mode=vote"}) {
+    INFO(links);
+    const auto fresh = read_options(
+        small_task, {"swarm.nodes=4; topology.kind=mesh; rounds.max=6; rounds.quorum=0.7",
+                     "rounds.deadlines_missed_max=50", links});
+    outcome run{.options = deploy::with_defaults(fresh, default_set::stored)};
+    run.options.checkpoint.every = checkpoint_every;
+    run.options.rounds.deadline_given = true;
+    run.result = run_plan(actors::prepare(run.options).run, run.checkpoints);
+    run.options.rounds.deadline_given = false;
+    CHECK(resumed(run, run.checkpoints.at(0)).model_hash == run.result.model_hash);
+    std::vector<actors::checkpoint> none;
+    CHECK(run_plan(actors::prepare(fresh).run, none).model_hash != run.result.model_hash);
+  }
 }
 
 TEST_CASE("pairs: the default deadline waits for emulated delays with every feature" *

@@ -27,10 +27,18 @@ void note_distance(double away, messages::node_id sender,
   if (std::isfinite(away)) all.insert(std::ranges::lower_bound(all, entry, std::greater()), entry);
 }
 
+/// A council has its timeout before a snapshot can tell whether the run has waited.
+bool began_without_waiting(const default_options& defaults) {
+  const auto waited = defaults.retired.find("rounds.wait_for_emulation");
+  return defaults.set != default_set::current &&
+         (waited == defaults.retired.end() || waited->second != "true");
+}
+
 /// Like the default deadline, the default timeout of a step allows for emulated latency.
 messages::duration vote_wait(const plan& run) {
   const auto& o = run.options;
-  if (!run.emulated_work || o.coordination.wait != coordination_options{}.wait)
+  if (!run.emulated_work || began_without_waiting(o.defaults) ||
+      o.coordination.wait != coordination_options{}.wait)
     return o.coordination.wait;
   return std::max(o.coordination.wait, o.emulate.latency + o.emulate.jitter);
 }

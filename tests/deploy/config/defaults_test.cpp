@@ -122,17 +122,17 @@ TEST_CASE("defaults: what was stored without an edition has the base values") {
 TEST_CASE("defaults: a retired key is hashed as in release 0.5.0, and is not printed") {
   const std::string script = "script.file: train.py\n";
   const auto plain = options_of(script);
-  CHECK(deploy::trajectory_settings(plain).at("script.wait_for_model") == "true");
+  CHECK(deploy::to_stable_yaml(plain).contains("wait_for_model: true"));
   CHECK_FALSE(deploy::to_yaml(plain).contains("wait_for_model"));
   CHECK(deploy::retired_key_warnings(plain).empty());
 
   const auto asked = options_of(script + "script.wait_for_model: false");
-  CHECK(deploy::swarm_identity(asked) == deploy::swarm_identity(plain));
+  CHECK(deploy::to_stable_yaml(asked) == deploy::to_stable_yaml(plain));
   CHECK(deploy::retired_key_warnings(asked) ==
         std::vector<std::string>{
             "script.wait_for_model: false has no effect any more; delete the key"});
-  CHECK_FALSE(deploy::trajectory_settings(deploy::earlier_defaults(asked).front())
-                  .contains("script.wait_for_model"));
+  CHECK_FALSE(
+      deploy::to_stable_yaml(deploy::earlier_defaults(asked).front()).contains("wait_for_model"));
 }
 
 TEST_CASE("defaults: hosts that compare equal sum running statistics in the same width") {
@@ -152,7 +152,7 @@ TEST_CASE("defaults: hosts that compare equal sum running statistics in the same
     const auto fresh = on_hosts(text);
     CHECK(is_wide(fresh));
     CHECK(deploy::retired_key_warnings(fresh).size() == (value == "false" ? 1 : 0));
-    CHECK_FALSE(deploy::to_yaml(fresh).contains("wide_statistics"));
+    CHECK(deploy::to_yaml(fresh).contains("wide_statistics") == (value == "true"));
 
     const auto stored = on_hosts(text, 10, default_set::stored);
     CHECK(is_wide(stored) == (value == "true"));
