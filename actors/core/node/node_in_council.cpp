@@ -96,7 +96,8 @@ bool node::awaits_all_voters(time_point now) const {
   const auto& rounds = plan_->options.rounds;
   if (!voting_ || rounds.quorum >= 1 || !heals() || !plan_->presence->any_gone()) return false;
   return now < round_.opened() + rounds.deadline &&
-         !std::ranges::all_of(round_.missing(), [this](node_id one) { return plan_->gone(one); });
+         !std::ranges::all_of(
+             round_.missing(), [this](messages::node_id one) { return plan_->gone(one); });
 }
 
 void node::hear_council(const messages::letter& what, time_point now, effects& out) {
@@ -142,7 +143,8 @@ void node::await_quorum(time_point now) {
                                             vote_wait(*plan_) * waits_in_two_terms);
   // Each voter that is gone may be the leader of one more term.
   int term = 2;
-  for (node_id voter{0}; plan_->presence && voter.value < plan_->roster().voters(); ++voter.value) {
+  for (messages::node_id voter{0}; plan_->presence && voter.value < plan_->roster().voters();
+       ++voter.value) {
     if (plan_->gone(voter)) limit += vote_wait(*plan_) * 3 * ++term;
   }
   timers_.set(timer::give_up, now + limit);
