@@ -44,9 +44,10 @@ done
 # From where this machine has its packages, with lists of its own: nothing of the system changes.
 fetch_sodium() (
   work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT && cd "$work" && mkdir -p lists/partial || exit
+  codename=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
   # shellcheck disable=SC2016
   apt-get indextargets --no-release-info --format 'deb-src $(REPO_URI) $(RELEASE) main' \
-    'Component: main' | grep -E " $(debian_codename)(-security)? main\$" | LC_ALL=C sort -u >places
+    'Component: main' | grep -E " $codename(-security)? main\$" | LC_ALL=C sort -u >places
   apt=(apt-get -qq -o "Dir::Etc::sourcelist=$work/sources.list" -o Dir::Etc::sourceparts=-
     -o "Dir::State::lists=$work/lists" -o "Dir::Cache=$work" -o "APT::Sandbox::User=$(id -un)")
   mapfile -t places <places
