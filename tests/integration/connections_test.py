@@ -161,7 +161,8 @@ class Connections(unittest.TestCase):
                     proxy.folder, proxy.target = fleet.folder, self.ports[0]
                     fleet.addresses[0] = f"127.0.0.1:{proxy.server_address[1]}"
                 fleet.write(SWARM % 2)
-                self.finishes()
+                # With a majority rule, a would dial b at once, and so pass the tunnel by.
+                self.finishes("hosts.continue_with=quorum")
                 for name in fleet.names:
                     self.assertEqual("chunks_bare" in fleet.result(name)["between_hosts"], bare)
 

@@ -201,7 +201,8 @@ class ThreeHosts(Verify):
         addresses = [f"127.0.0.1:{port}" for port in hosts.free_ports(3)]
         fleet = hosts.Fleet(self.starling, self.folder, addresses, nodes_each=1)
         self.addCleanup(fleet.close)
-        fleet.write(swarm + "hosts:\n  silence_max: 120s\n")  # a killed host is waited for
+        # A killed host is waited for.
+        fleet.write(swarm + "hosts:\n  silence_max: 120s\n  continue_with: quorum\n")
         for name in reports:
             fleet.flags[name] = ["--report", name, "--outgoing", f"{name}.out"]
         return fleet

@@ -119,7 +119,7 @@ class Swarm:
             "strategy": {"kind": "sgd", "local_steps": STEPS, "batch": BATCH},
             "data": {"kind": "csv", "path": "{host}.csv", "label": "label",
                      # Without validation rows, each round is evaluated and the run has them all.
-                     "validation_fraction": 0, "test_fraction": 0.2, "reader": 2}, "hosts": {}}
+                     "validation_fraction": 0, "test_fraction": 0.2}, "hosts": {}}
 
     def address(self, machine):
         if self.network:
