@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import random
+import re
 import struct
 import subprocess
 import sys
@@ -250,7 +251,8 @@ def public_parts(sent):
         elif kind == posting and body[3] == "starling/channel/1":  # of the sockets
             parts.add(f"binding of {len(body[4])} bytes")
         elif kind == posting:
-            parts.add(f"posting {body[3:5]}")
+            # Without the run id, which follows from the settings and a fresh nonce.
+            parts.add(re.sub("present run: [0-9a-f]{32}", "present run:", f"posting {body[3:5]}"))
         elif kind != status:  # a phase and a round
             parts.add(f"{kind} {body}")
     return parts
