@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """A site runs a plan with the settings that its steward saw. Usage: plans_test.py STARLING"""
 import re
 

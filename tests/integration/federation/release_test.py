@@ -93,7 +93,7 @@ class Release(consortium.Consortium):
     def upgrade(self, *names):
         for name in names:
             self.kill(name)
-            del self.programs[name]
+            self.programs[name] = consortium.Consortium.starling
             self.serve(name)
 
     def test_upgraded_sites_resume_a_run_with_its_rare_category(self):

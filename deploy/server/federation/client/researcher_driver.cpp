@@ -183,6 +183,11 @@ bool has_reader_3(const fs::path& model) {
   return notes.contains(optimizers::schema_key) || notes[optimizers::reader_key] == "3";
 }
 
+bool is_private_plan(run_plan plan) {
+  plan.id = "unsigned";  // it names the swarm
+  return options_of(plan).privacy.enabled();
+}
+
 /// Release 0.5.0 denies a script's reader, and leaves it out of a private model. A script that may
 /// have no table at all runs there without the key.
 void fit_reader_to_sites(const json& known, run_plan& plan) {
@@ -192,7 +197,7 @@ void fit_reader_to_sites(const json& known, run_plan& plan) {
     if (!std::ranges::contains(plan.sites, name) || !site.value("version", "").starts_with("0.5."))
       continue;
     if (plan.has_script() && !needs_table(plan)) return void(plan.settings.erase("data.reader"));
-    require(!plan.has_script() && !options_of(plan).privacy.enabled(),
+    require(!plan.has_script() && !is_private_plan(plan),
             name + " runs release 0.5.0, which has no table reader 3 for " +
                 (plan.has_script() ? "scripts" : "private models") +
                 "\nhint: upgrade that site, or name the others in --sites");
