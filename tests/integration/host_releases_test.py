@@ -106,6 +106,7 @@ class HostReleases(unittest.TestCase):
         self.assertEqual(self.one_record()["run_id"], run_id)
         for name in "abc":
             self.assertIn(GIVES_WAY, self.fleet.log(name))
+            self.assertNotIn("differs", self.fleet.log(name))
             self.assertNotIn("hosts.agree_on_model is not set", self.fleet.log(name))
         self.start("abc")
         self.assertTrue(self.one_record()["model_hash"])

@@ -9,7 +9,6 @@ import os
 import pathlib
 import random
 import re
-import re
 import struct
 import subprocess
 import sys
@@ -251,8 +250,6 @@ def public_parts(sent):
             parts.add(f"agreement {what} {number} {size} {text} {record[2:]} {figures}")
         elif kind == posting and body[3] == "starling/channel/1":  # of the sockets
             parts.add(f"binding of {len(body[4])} bytes")
-        elif kind == posting and body[3] == "starling/settings/1":  # without the run id
-            parts.add(f"settings {re.sub(rb'present run: [0-9a-f]{32}', b'', body[4])}")
         elif kind == posting:
             # Without the run id, which follows from the settings and a fresh nonce.
             parts.add(re.sub("present run: [0-9a-f]{32}", "present run:", f"posting {body[3:5]}"))

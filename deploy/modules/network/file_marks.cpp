@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <array>
 
 #include "actors/network/host/wire/file_marks.hpp"
@@ -15,6 +16,12 @@ std::vector<std::string> file_marks(const swarm_options& options, std::string_vi
   auto compared = options;
   auto* table = std::get_if<dataset::csv>(&compared.data);
   if (table != nullptr && options.program.enabled()) table->columns.clear();  // a site's own units
+  // Release 0.5.0 had this default, and so marked it, only where the file names edition 2.
+  constexpr const char* waiting = "rounds.wait_for_emulation";
+  if (auto& defaults = compared.defaults;
+      defaults.set == default_set::current && defaults.named_edition != 2 &&
+      std::ranges::contains(defaults.applied, waiting, &applied_default::key))
+    defaults.retired.erase(waiting);
   const auto all = lasting_keys(compared);
   const key* scale = find_key("data.scale");
   const key* shards = find_key("exchange.shards");  // hosts may differ in it
