@@ -84,3 +84,12 @@ def test_loaded_examples_are_those_of_the_file(tmp_path):
 
 def test_digits_have_ten_labels():
     assert set(starling.load_data(samples=100, side=4)[0].targets) == set(range(10))
+
+
+def test_a_table_is_loaded_whole_with_its_dates_and_its_quantity(tmp_path):
+    days = np.datetime64("2024-01-01") + (np.arange(200) * 7 % 200).astype("m8[D]")
+    (tmp_path / "t.csv").write_text("came,y\n" + "".join(
+        f"{day},{i * 13 % 50}\n" for i, day in enumerate(days)))
+    train, test = starling.load_data("csv", path=tmp_path / "t.csv")
+    assert len(train.inputs) + len(test.inputs) == 200
+    assert train.inputs.shape[1] == 1 and train.targets.dtype == np.float32

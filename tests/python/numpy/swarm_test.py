@@ -139,8 +139,8 @@ def test_class_weights_and_a_threshold_are_keywords(tmp_path):
     file, table = rare_table(tmp_path)
 
     def ill_found(**sections):
-        swarm = starling.Swarm(file, data={"path": table}, **sections)
-        return swarm.train(rounds=3, virtual_time=True).figures["held_out"]["classes"][0]["right"]
+        swarm = starling.Swarm(file, data={"path": table, "test_fraction": 0.5}, **sections)
+        return swarm.train(rounds=30, virtual_time=True).figures["held_out"]["classes"][0]["right"]
 
     plain = ill_found()
     assert ill_found(strategy={"class_weights": {"ill": np.int64(19)}}) > plain
