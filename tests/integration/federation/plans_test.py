@@ -75,13 +75,13 @@ class Plans(consortium.Consortium):
                     self.assertEqual("share_attached: true" in text, shares)
 
     def test_a_private_model_keeps_its_reader(self):
-        self.found()
+        self.found(["north", "west"])
         self.verified(run := self.submit(file="private.yaml"))
         self.assertEqual(self.settings(run)["data.reader"], "3")
         self.assertRegex((self.folder / run / "model.safetensors").read_bytes(),
                          rb'"table_reader": ?"3"')
         self.verified(self.submit(file=run))
-        self.verified(self.submit(f"--start-from={run}"))
+        self.verified(self.lab("extend", run, "--rounds=2").strip())
 
     def test_nothing_overrides_the_file_of_a_plan(self):
         self.assertIn("--plan", self.call("node", "swarm.yaml", "--as=north", "--plan",
