@@ -68,8 +68,9 @@ class Events(unittest.TestCase):
         changed = ((rows + random_labels(2, 5), range(held_out, held_out + 6)),
                    (rows[::-1], [held_out]), (rows[40:], range(held_out - 40, held_out)))
         for rounds, (table, expected) in enumerate(changed, 41):
-            for flags in ["--resume=checkpoint"], ["--start-from=first", "--set=checkpoint.every=0"]:
-                last = self.events(table, rounds if len(flags) == 1 else 1, *flags)[-1]
+            for words in ((rounds, "--resume=checkpoint"),
+                          (1, "--start-from=first", "--set=checkpoint.every=0")):
+                last = self.events(table, *words)[-1]
                 self.assertIn(last["examples"], expected)
                 self.assertLess(last["accuracy"], 0.68)
 

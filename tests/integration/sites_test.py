@@ -106,7 +106,8 @@ class Sites(unittest.TestCase):
                 [self.starling, "join", ticket, "--data", "pounds.csv"], cwd=self.folder,
                 stdout=subprocess.DEVNULL, stderr=log, env=hosts.clean_environment())
         self.assertTrue(fleet.wait_for_line("guest", lambda line: line.startswith("round ")))
-        self.assertRegex(fleet.log("guest")[:2000], "guest: 'weight' has another scale.*another unit")
+        self.assertRegex(fleet.log("guest")[:2000],
+                         "guest: 'weight' has another scale.*another unit")
         self.assertNotIn("another unit", fleet.log("a"))
 
     def test_an_older_checkpoint_keeps_its_split_and_its_spellings(self):
