@@ -11,6 +11,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/presets.hpp"
 #include "messages/types/random.hpp"
+#include "optimizers/core/data/table_reader.hpp"
 #include "tests/support/scratch_folder.hpp"
 
 namespace deploy = starling::deploy;
@@ -171,6 +172,7 @@ void fill(swarm_options& o, random_source& random) {
   if (auto* d = std::get_if<dataset::text>(&o.data)) d->path = any_text(random);
   if (auto* d = std::get_if<dataset::sentences>(&o.data)) d->path = any_text(random);
   if (auto* d = std::get_if<dataset::npy>(&o.data)) *d = {any_text(random), "b", 0.1, true};
+  starling::optimizers::set_reader(o.data, starling::reader_version::v3);  // `auto` is read as 3
   if (auto* r = std::get_if<rule::multi_krum>(&o.aggregation.rule)) *r = {count(), count()};
   if (auto* r = std::get_if<rule::registered>(&o.aggregation.rule))
     *r = {any_text(random), count()};
