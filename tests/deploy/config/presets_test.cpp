@@ -37,8 +37,9 @@ TEST_CASE("presets name no edition, and those of papers and benchmarks keep thei
     const auto defaults = deploy::read_swarm_text(preset.text, "", "/x")->options.defaults;
     CHECK(defaults.named_edition == 0);
     if (!measured.contains(preset.name)) continue;
-    // It restores what the deadline of these presets allowed for when they were measured.
-    for (const auto& entry : defaults.applied) CHECK(entry.key == "rounds.wait_for_emulation");
+    // These two are as they were when the presets were measured.
+    for (const auto& entry : defaults.applied)
+      CHECK((entry.key == "rounds.wait_for_emulation" || entry.key == "radio.shared_medium"));
   }
 }
 
