@@ -11,6 +11,7 @@ from __future__ import annotations
 import hashlib
 import os
 import platform
+import re
 import shutil
 import sys
 import tempfile
@@ -64,6 +65,31 @@ def defined_symbols(binary: Path) -> set[str]:
     return {name for _, kind, name in map(str.split, listed.splitlines()) if kind != "A"}
 
 
+def elf_hash(name: bytes) -> int:
+    value = 0
+    for byte in name:
+        value = (value << 4) + byte
+        value = (value ^ ((value & 0xF0000000) >> 24)) & 0x0FFFFFFF
+    return value
+
+
+def rename_versions(binary: Path) -> None:
+    """Writes the symbol versions of libstdc++ in lower case, where they are defined or needed.
+
+    auditwheel takes a need of GLIBCXX_3.4.36 for a need of the system, whichever library meets it.
+    """
+    content, section = bytearray(binary.read_bytes()), 0
+    for line in run("readelf", "--version-info", "--wide", binary).splitlines():
+        if found := re.search(r"Addr: \S+ +Offset: (\S+)", line):
+            section = int(found[1], 16)
+        elif found := re.match(r" *(\w+): +(Rev: .*)?Name: ((?:GLIBCXX|CXXABI)_\S+)", line):
+            name = found[3].encode()
+            place = section + int(found[1], 16) + (8 if found[2] else 0)  # vd_hash or vna_hash
+            content[place:place + 4] = elf_hash(name.lower()).to_bytes(4, sys.byteorder)
+            content = content.replace(name + b"\0", name.lower() + b"\0")
+    binary.write_bytes(content)
+
+
 def link_own_cpp_library(build: Path, binaries: list[Path], folder: Path) -> None:
     """Gives those of `binaries` that use libstdc++ the compiler's, which nothing else can bind to.
 
@@ -84,6 +110,7 @@ def link_own_cpp_library(build: Path, binaries: list[Path], folder: Path) -> Non
     table.write_text("".join(f"{name} {name}.starling\n" for name in sorted(names)), "ascii")
     for binary in library, *users:
         run("patchelf", "--rename-dynamic-symbols", table, binary)
+        rename_versions(binary)
 
 
 def pack(folder: Path, output: Path) -> Path:

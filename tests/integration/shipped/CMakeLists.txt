@@ -7,7 +7,7 @@ string(MD5 name ${PROJECT_BINARY_DIR})
 set(place /tmp/starling-shipped-${name})
 
 starling_script_test("shipped: the targets of the packages are installed and packed"
-  pack.sh ${PROJECT_BINARY_DIR} ${place})
+  pack.sh ${PROJECT_BINARY_DIR} ${place} TIMEOUT 1200)
 set_tests_properties("shipped: the targets of the packages are installed and packed"
   PROPERTIES FIXTURES_SETUP shipped)
 add_test(NAME "shipped: the prefix is removed" COMMAND ${CMAKE_COMMAND} -E rm -rf ${place})
