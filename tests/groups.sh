@@ -47,7 +47,7 @@ group_order() {
 
 # CI always runs the first two.
 group slow 16 . ''
-group shipped 8 . "curl iproute2 ${packages_package[*]}"
+group shipped 10 . "curl iproute2 ${packages_package[*]}"
 python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/.*/(task|calls))/'
 python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
 group python 3 "$python_paths" ''
