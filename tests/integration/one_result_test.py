@@ -170,7 +170,8 @@ class OneResult(unittest.TestCase):
     def test_a_ring_agrees_on_a_model_and_pools_uneven_sites_across_a_checkpoint(self):
         rows = (self.folder / "b.csv").read_text(encoding="utf-8").splitlines(keepends=True)
         (self.folder / "b.csv").write_text("".join(rows[:41]), encoding="utf-8")
-        settings = flags("topology.kind=ring", "hosts.agree_on_model=true", "checkpoint.every=1")
+        settings = flags("topology.kind=ring", "hosts.agree_on_model=true", "checkpoint.every=1",
+                         "strategy.schedule=constant")  # the default depends on rounds.max
         self.fleet.start(more=settings + flags("rounds.max=8"))
         whole = self.swarm_model("abcdef")
         self.assertEqual(len({self.fleet.result(name)["model_hash"] for name in "bcdef"}), 5)

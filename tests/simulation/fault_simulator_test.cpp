@@ -15,6 +15,7 @@
 #include "actors/simulator/scenario_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/simulate/small_swarm_reader.hpp"
+#include "tests/simulation/written_scenario.hpp"
 
 using namespace starling;
 using namespace std::chrono_literals;
@@ -183,8 +184,15 @@ TEST_CASE("a vote outlasts an absent leader, however short the deadlines are") {
 }
 
 TEST_CASE("simulator: honest hosts reject a corrupted model that too few nodes vouch for") {
-  const auto history =
-      actors::run_scenario(actors::draw_scenario(270140387, deploy::small_swarm_reader()));
+  // Host a has no model at the end, b is gone, c has the liar, and d is a guest.
+  auto drawn = written_scenario(
+      "topology.kind=mesh; swarm.nodes=6; aggregation.byzantine=1; rounds.quorum=0.48; "
+      "adversaries.nodes=[3]; adversaries.claims=[model]; "
+      "faults.absences=[{node: 0, from: 2, until: 7}]",
+      {1, 1, 2, 2});
+  drawn.options.hosts.list[3] = {"d", "", 2, "invited by a"};
+  drawn.host_faults = {{actors::host_fault::kind::kill, 1, std::chrono::milliseconds(75)}};
+  const auto history = actors::run_scenario(drawn);
   std::set<std::string> rejecting;
   for (const auto& result : history.results) {
     if (result.stopped_by == stop_reason::no_agreement) rejecting.insert(result.host);

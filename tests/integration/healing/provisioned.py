@@ -18,6 +18,7 @@ import hosts  # noqa: E402
 TOPOLOGIES = ("gossip", "ring", "hierarchical", "mesh", "star")
 CLASSES = 4
 STEPS, BATCH = 8, 32
+EASY_ROWS, HARD_ROWS = 240, 2000
 POLL_SECONDS = 0.2
 ROUND_LINE = re.compile(r"round +(\d+)/\d+( +loss \d)?")
 WAITING_LINE = re.compile(r"hosts? (.+?): needed to (continue|start)")
@@ -37,7 +38,7 @@ def write_table(path, seed, hard):
     model's training, whichever hosts evaluate it. In the hard one, the classes overlap, and a
     disturbance common to all columns hides them until a model has learned to cancel it."""
     source = random.Random(seed)
-    rows, noise, disturbance = (2000, 0.35, 1.5) if hard else (240, 0.08, 0)
+    rows, noise, disturbance = (HARD_ROWS, 0.35, 1.5) if hard else (EASY_ROWS, 0.08, 0)
     with open(path, "w", encoding="ascii") as table:
         print(*(f"x{column}" for column in range(CLASSES)), "label", sep=",", file=table)
         for row in range(rows):

@@ -1,5 +1,7 @@
 """What must hold at the end of every run, whatever has happened during it."""
-from provisioned import BATCH, STEPS, final_figures, require, statuses
+import math
+
+from provisioned import BATCH, EASY_ROWS, HARD_ROWS, STEPS, final_figures, require, statuses
 
 # A host's last updates before a fault may be used in rounds that it does not see close.
 COUNT_EXCESS_MAX = 3
@@ -44,12 +46,20 @@ def one_record(swarm, results):
     return first
 
 
+def mean_batch(swarm, result):
+    """The last batch of a pass over the training rows may be short."""
+    if "held_out" not in result:
+        return BATCH
+    rows = (HARD_ROWS if swarm.has_hard_task else EASY_ROWS) - result["held_out"]["examples"]
+    return rows / math.ceil(rows / BATCH)
+
+
 def check_count(swarm, host, result, counts):
     require(host.name in counts, f"the record omits {host.name}")
     count, trained = counts[host.name], len(host.closed)
     # `samples` begins anew with each process, and with each list of hosts.
     if host.starts == 1 and not any(other.lists_taken_up for other in swarm.hosts):
-        trained = min(trained, result["samples"] // (STEPS * BATCH))
+        trained = min(trained, int(result["samples"] / (STEPS * mean_batch(swarm, result))))
     require(count <= min(swarm.rounds_max, trained + COUNT_EXCESS_MAX * host.starts),
             f"{host.name} has trained in {trained} rounds, but its count is {count}")
     require(count >= max(1, len(host.evaluated) - COUNT_SHORTFALL_MAX),
