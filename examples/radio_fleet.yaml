@@ -12,6 +12,7 @@ data: {kind: digits, side: 8, samples: 20000}
 aggregation: {rule: trimmed_mean, byzantine_ratio: 0.25}
 radio:
   speed: 10000  # at 51 bytes per packet and a 1 % duty cycle, a round takes hours
+  shared_medium: true
   agents:
     - {name: field, port: "qemu:mps2-an385", arithmetic: fixed, link: lora, loss: 0.1,
        coding: int4, top_k: 600, reboots_in: 8}
