@@ -10,7 +10,7 @@
 #include "messages/types/content_hash.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/datasets/declared/declared_data.hpp"
-#include "optimizers/datasets/declared/row_draws.hpp"
+#include "optimizers/datasets/table/row_draws.hpp"
 
 namespace starling::actors {
 

@@ -28,13 +28,13 @@
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/extension/start_inputs.hpp"
 #include "deploy/library/model_record.hpp"
-#include "deploy/library/resume/stored_reader.hpp"
-#include "deploy/library/resume/unfinished_run.hpp"
 #include "deploy/library/start_point.hpp"
 #include "deploy/library/state/checkpoint_writer_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/reputation_file.hpp"
+#include "deploy/library/state/unfinished_run.hpp"
+#include "deploy/library/stored_reader.hpp"
 #include "deploy/report/diagnosis/agent_warnings.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/members/record_json.hpp"
@@ -156,7 +156,9 @@ swarm_options with_start(swarm_options options, const actors::plug_ins& own,
 
 whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wishes)
     : is_new_with_current_defaults_(options.defaults.set == default_set::current),
-      options_(as_begun(with_start(std::move(options), own, wishes), use_of_swarm(own), wishes)),
+      options_(as_begun(
+          with_start(std::move(options), own, wishes), use_of_swarm(own),
+          {wishes.resume, wishes.host ? wishes.host->name : "", wishes.restart_if_changed})),
       wishes_(std::move(wishes)),
       key_(checked_key_of(options_, wishes_.report.has_value())),
       checkpoints_(usable_store(options_)) {

@@ -3,7 +3,7 @@
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/library/resume/unfinished_run.hpp"
+#include "deploy/library/state/unfinished_run.hpp"
 #include "deploy/library/whole_run.hpp"
 #include "messages/threads/thread_driver.hpp"
 #include "optimizers/core/machine/memory.hpp"

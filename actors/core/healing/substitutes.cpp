@@ -4,7 +4,7 @@
 #include <deque>
 #include <set>
 
-#include "actors/core/plan/host_defaults.hpp"
+#include "actors/core/identity/host_defaults.hpp"
 
 namespace starling::actors {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/core/plan/host_defaults.hpp"
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 
 namespace starling::actors {

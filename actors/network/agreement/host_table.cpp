@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/core/identity/run_identity.hpp"
-#include "actors/core/plan/host_defaults.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "messages/text/hexadecimal.hpp"
 #include "messages/types/blake3.hpp"

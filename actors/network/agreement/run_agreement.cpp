@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "actors/core/external/work_tracker.hpp"
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/jury/defence.hpp"
-#include "actors/core/plan/host_defaults.hpp"
 #include "actors/core/reports/search_run.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/agreement_outcome.hpp"

@@ -5,8 +5,8 @@
 #include <cmath>
 #include <sstream>
 
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/core/jury/defence.hpp"
-#include "actors/core/plan/host_defaults.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/node_models.hpp"
 #include "actors/network/agreement/run_agreement.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/core/plan/host_defaults.hpp"
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
 #include "actors/network/membership/host_lists.hpp"
 #include "messages/types/timer_table.hpp"

@@ -9,7 +9,7 @@
 #include "actors/core/external/work_signal_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/identity/agreement_message.hpp"
-#include "actors/core/plan/host_defaults.hpp"
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/core/reports/program_run.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
 #include "actors/network/host/wire/announcement.hpp"

@@ -4,7 +4,7 @@
 
 #include <caf/send.hpp>
 
-#include "actors/core/plan/host_defaults.hpp"
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
 
 namespace starling::actors {

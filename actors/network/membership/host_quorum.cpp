@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
-#include "actors/core/plan/host_defaults.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/network/membership/host_lists.hpp"
 

@@ -10,12 +10,12 @@
 #include "actors/core/checkpoint/saved_rules.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "deploy/config/table_defaults.hpp"
-#include "deploy/library/resume/stored_reader.hpp"
-#include "deploy/library/resume/unfinished_run.hpp"
 #include "deploy/library/service/registry.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/model_fingerprints.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
+#include "deploy/library/state/unfinished_run.hpp"
+#include "deploy/library/stored_reader.hpp"
 #include "deploy/library/stored_schema.hpp"
 #include "deploy/library/whole_run.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -62,7 +62,8 @@ void whole_run::find_own_checkpoint() {
     if (wishes_.host) wishes_.host->finished_runs.push_back(one.label);
   }
   if (wishes_.resume) return;
-  const auto found = unfinished_checkpoint(options_, checkpoints_, wishes_);
+  const auto found =
+      unfinished_checkpoint(options_, checkpoints_, wishes_.host ? wishes_.host->name : "");
   if (!found) return;
   wishes_.resume = path;
   recording_.resumed_from = path.string();

@@ -12,10 +12,10 @@
 #include "deploy/config/defaults.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
-#include "deploy/library/resume/unfinished_run.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
+#include "deploy/library/state/unfinished_run.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/run_json.hpp"
 

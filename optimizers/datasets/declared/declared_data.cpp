@@ -13,10 +13,10 @@
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/scaling.hpp"
 #include "optimizers/core/data/table_records.hpp"
-#include "optimizers/datasets/declared/row_draws.hpp"
 #include "optimizers/datasets/picture/picture_folder.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
+#include "optimizers/datasets/table/row_draws.hpp"
 
 namespace starling::optimizers {
 

@@ -9,10 +9,10 @@
 #include "optimizers/core/data/input_file.hpp"
 #include "optimizers/core/data/split.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
-#include "optimizers/datasets/declared/row_draws.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
+#include "optimizers/datasets/table/row_draws.hpp"
 
 namespace starling::optimizers {
 

@@ -1,7 +1,7 @@
 // What a host contributes to the swarm's model and its figures: `hosts.agree_on_model`.
 
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/core/identity/run_identity.hpp"
-#include "actors/core/plan/host_defaults.hpp"
 #include "actors/core/plan/host_services.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 

@@ -8,9 +8,9 @@
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/network/host/bans/guest_log_driver.hpp"
 #include "actors/network/host/bulk/protocol_version.hpp"
+#include "actors/network/host/courier/rule_settings.hpp"
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/wire/admission.hpp"
-#include "actors/network/host/wire/rule_settings.hpp"
 #include "actors/network/membership/host_quorum.hpp"
 
 namespace starling::actors {

@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/core/plan/host_defaults.hpp"
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/network/host/wire/admission.hpp"
 #include "tests/actors/network/host/identities.hpp"
 

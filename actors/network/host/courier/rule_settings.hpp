@@ -2,8 +2,8 @@
 
 #include <string>
 
+#include "actors/core/identity/host_defaults.hpp"
 #include "actors/core/identity/setting_lines.hpp"
-#include "actors/core/plan/host_defaults.hpp"
 #include "actors/network/membership/host_quorum.hpp"
 
 namespace starling::actors {

@@ -1,4 +1,4 @@
-#include "optimizers/datasets/declared/row_draws.hpp"
+#include "optimizers/datasets/table/row_draws.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -1,4 +1,4 @@
-#include "deploy/library/resume/unfinished_run.hpp"
+#include "deploy/library/state/unfinished_run.hpp"
 
 #include <algorithm>
 #include <sstream>
@@ -31,15 +31,15 @@ bool has_earlier_defaults(const swarm_options& options, const std::filesystem::p
   return saved && !saved->notes.contains(current_defaults_note);
 }
 
-bool would_continue(const swarm_options& options, const run_wishes& wishes) {
+bool would_continue(const swarm_options& options, const resume_request& request) {
   const auto fits = [&](const swarm_options& one) {
     const auto store = reading_store(one);
     if (!store) return false;
-    return wishes.resume ? static_cast<bool>(store->read(*wishes.resume))
-                         : unfinished_checkpoint(one, *store, wishes).has_value();
+    return request.resume ? static_cast<bool>(store->read(*request.resume))
+                          : unfinished_checkpoint(one, *store, request.host).has_value();
   };
-  return fits(options) || (wishes.resume && std::ranges::any_of(earlier_readings(options), fits,
-                                                                &earlier_reading::options));
+  return fits(options) || (request.resume && std::ranges::any_of(earlier_readings(options), fits,
+                                                                 &earlier_reading::options));
 }
 
 }  // namespace
@@ -59,13 +59,13 @@ std::vector<finished_run> finished_runs(const swarm_options& options) {
 
 std::optional<actors::checkpoint> unfinished_checkpoint(const swarm_options& options,
                                                         checkpoint_store store,
-                                                        const run_wishes& wishes) {
+                                                        const std::string& host) {
   std::error_code missing;
   if (!is_regular_file(options.checkpoint.path, missing)) return std::nullopt;
   store.accept_other_sites();
   auto found = store.read(options.checkpoint.path);
   if (!found || (found->round.value >= options.rounds.max && !options.has_shared_search()) ||
-      found->host != (wishes.host ? wishes.host->name : ""))
+      found->host != host)
     return std::nullopt;
   // A shared search goes on if its budget has been raised.
   const auto label_end = actors::run_label("", options.last_round());
@@ -77,10 +77,10 @@ std::optional<actors::checkpoint> unfinished_checkpoint(const swarm_options& opt
   return *std::move(found);
 }
 
-swarm_options as_begun(swarm_options options, swarm_use use, const run_wishes& wishes) {
+swarm_options as_begun(swarm_options options, swarm_use use, const resume_request& request) {
   apply_defaults(options, use);
   const bool is_automatic = options.checkpoint.automatic;
-  const auto file = wishes.resume.value_or(is_automatic ? options.checkpoint.path : "");
+  const auto file = request.resume.value_or(is_automatic ? options.checkpoint.path : "");
   std::error_code missing;
   if (options.defaults.set != default_set::current || !is_regular_file(file, missing))
     return options;
@@ -91,9 +91,9 @@ swarm_options as_begun(swarm_options options, swarm_use use, const run_wishes& w
   if (std::ranges::all_of(candidates, is_current) || !has_earlier_defaults(options, file))
     return options;
   auto found = std::ranges::find_if(
-      candidates, [&](const swarm_options& one) { return would_continue(one, wishes); });
+      candidates, [&](const swarm_options& one) { return would_continue(one, request); });
   if (found == candidates.end()) {
-    if (!wishes.resume || wishes.restart_if_changed) return options;
+    if (!request.resume || request.restart_if_changed) return options;
     found = candidates.begin();  // the error then names only what the user has changed
   }
   if (is_current(*found)) return options;

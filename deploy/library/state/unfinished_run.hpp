@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "deploy/config/defaults.hpp"
-#include "deploy/library/run_wishes.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 
 // Whether a start continues the run of a checkpoint, and with which defaults.
@@ -15,6 +14,13 @@ namespace starling::deploy {
 
 /// A checkpoint has this note unless its run began with the defaults of release 0.5.0 or earlier.
 inline constexpr const char* current_defaults_note = "current defaults";
+
+/// What a start says about the run that it is to continue.
+struct resume_request {
+  std::optional<std::filesystem::path> resume{};  ///< None: only `checkpoint.automatic` continues.
+  std::string host{};                             ///< Empty: all nodes live in this process.
+  bool restart_if_changed = false;
+};
 
 /// A line of `finished_runs_file`. No later start continues such a run.
 struct finished_run {
@@ -28,10 +34,10 @@ std::vector<finished_run> finished_runs(const swarm_options& options);
 /// What `checkpoint.path` holds, if that is an unfinished run of this swarm and this host.
 std::optional<actors::checkpoint> unfinished_checkpoint(const swarm_options& options,
                                                         checkpoint_store store,
-                                                        const run_wishes& wishes);
+                                                        const std::string& host);
 
 /// The options with their defaults: the current ones, unless the run continues a checkpoint that
 /// began with earlier ones.
-swarm_options as_begun(swarm_options options, swarm_use use, const run_wishes& wishes);
+swarm_options as_begun(swarm_options options, swarm_use use, const resume_request& request);
 
 }  // namespace starling::deploy

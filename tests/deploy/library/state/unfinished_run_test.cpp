@@ -1,4 +1,4 @@
-#include "deploy/library/resume/unfinished_run.hpp"
+#include "deploy/library/state/unfinished_run.hpp"
 
 #include <doctest/doctest.h>
 
@@ -66,8 +66,8 @@ TEST_CASE("unfinished run: a new run beside an earlier checkpoint has the curren
   const table_swarm swarm;
   (void)swarm.train(default_set::stored, 2).run();
   auto options = swarm.options(default_set::current, 2);
-  const auto set_of = [&](const deploy::run_wishes& wishes) {
-    return deploy::as_begun(options, {}, wishes).defaults.set;
+  const auto set_of = [&](const deploy::resume_request& request) {
+    return deploy::as_begun(options, {}, request).defaults.set;
   };
   CHECK(set_of({}) == default_set::current);
   CHECK(set_of({.resume = swarm.checkpoint}) == default_set::stored);

@@ -1,4 +1,4 @@
-#include "deploy/library/resume/stored_reader.hpp"
+#include "deploy/library/stored_reader.hpp"
 
 #include <format>
 
