@@ -100,6 +100,11 @@ key work_max_key() {
                   [](auto& o) { return &o.rounds.work_max; });
 }
 
+key wait_for_emulation_key() {
+  return retired_optional_switch(
+      {"rounds.wait_for_emulation", set_by::request, hold::free, scope::training});
+}
+
 void add_round_closing(std::vector<key>& all) {
   all.push_back(make_key({"rounds.max", set_by::anybody, hold::free, scope::training},
                          whole<std::uint64_t>(1, count_max), "The maximum number of rounds.",
@@ -131,8 +136,7 @@ void add_round_closing(std::vector<key>& all) {
       "The number of consecutive missed deadlines after which the run fails for lack of a quorum.",
       [](auto& o) { return &o.rounds.deadlines_missed_max; }));
   all.push_back(work_max_key());
-  all.push_back(retired_optional_switch(
-      {"rounds.wait_for_emulation", set_by::request, hold::free, scope::training}));
+  all.push_back(wait_for_emulation_key());
   all.push_back(
       make_key({"rounds.sample", set_by::anybody, hold::all_hosts, scope::training},
                real<double>({0, 1, true}),

@@ -46,6 +46,20 @@ bool move_to_other_hosts(actors::checkpoint& saved, const swarm_options& options
   return true;
 }
 
+/// A run that began with another reading of its data goes on with that, or its numbers would
+/// change.
+std::optional<earlier_reading> reading_of_checkpoint(const swarm_options& options, swarm_use use,
+                                                     const std::filesystem::path& file) {
+  auto readings = earlier_readings(options);
+  if (optimizers::reader_of(options.data) == reader_version::v3)
+    readings.push_back({with_earlier_reader(options, use), ""});
+  for (auto& earlier : readings) {
+    const auto store = checkpoint_store::of(earlier.options);
+    if (store && store->read(file)) return std::move(earlier);
+  }
+  return std::nullopt;
+}
+
 std::vector<std::byte> notices_in(const actors::checkpoint& saved) {
   const auto digits = saved.note("notices");
   std::vector<std::byte> bytes(digits.size() / 2);
@@ -114,22 +128,12 @@ data_names whole_run::resume(actors::plug_ins& own) {
                             "from the model of a run folder, use --start-from");
   }
   auto read = checkpoints_.read(*wishes_.resume, &recorded);
-  if (!read) {
-    // A run that began with another reading of its data goes on with that, or its numbers would
-    // change.
-    auto readings = earlier_readings(options_);
-    if (optimizers::reader_of(options_.data) == reader_version::v3)
-      readings.push_back({with_earlier_reader(options_, use_of_swarm(own)), ""});
-    for (auto& earlier : readings) {
-      auto store = checkpoint_store::of(earlier.options);
-      auto as_begun = store ? store->read(*wishes_.resume, &recorded) : read;
-      if (!as_begun) continue;
-      options_ = std::move(earlier.options);
-      checkpoints_ = *std::move(store);
-      read = std::move(as_begun);
-      tell(run_news::kind::remark, earlier.remark);
-      break;
-    }
+  if (auto earlier = read ? std::nullopt
+                          : reading_of_checkpoint(options_, use_of_swarm(own), *wishes_.resume)) {
+    options_ = std::move(earlier->options);
+    checkpoints_ = checkpoint_store::of(options_).value();
+    read = checkpoints_.read(*wishes_.resume, &recorded);
+    tell(run_news::kind::remark, earlier->remark);
   }
   const auto differences = [this](const actors::checkpoint& other) {
     const auto now = trajectory_settings(options_);

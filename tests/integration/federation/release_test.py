@@ -154,7 +154,8 @@ class Release(consortium.Consortium):
     def test_sites_of_both_releases_agree_on_secure_sums_and_scripts(self):
         self.programs = {"north": self.released("0.5.0")}
         self.found()
-        statistics = ("--set=model.kind=network", "--set=model.stack=[dense 8,batch_norm,dense auto]")
+        statistics = ("--set=model.kind=network",
+                      "--set=model.stack=[dense 8,batch_norm,dense auto]")
         for submit in self.submit, self.submit_stored:
             masked = submit("--set=secure_aggregation.enabled=true", *statistics)
             self.assertEqual(self.verified(masked)["result_signers"], list(THREE))
