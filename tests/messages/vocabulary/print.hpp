@@ -39,7 +39,8 @@ std::string to_text(const octets<Tag, N>& x) {
   return to_hex(x.bytes().template first<4>());
 }
 template <class T>
-requires std::is_enum_v<T> std::string to_text(T x) {
+  requires std::is_enum_v<T>
+std::string to_text(T x) {
   return std::to_string(static_cast<std::uint64_t>(x));
 }
 

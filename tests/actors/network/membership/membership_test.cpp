@@ -5,8 +5,8 @@
 #include <set>
 
 #include "messages/codec/encoded_size.hpp"
-#include "tests/messages/vocabulary/print.hpp"
 #include "tests/actors/network/membership/one_member.hpp"
+#include "tests/messages/vocabulary/print.hpp"
 
 using namespace people;
 using messages::ack;
