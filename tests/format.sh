@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # clang-format 22 has nothing to change in the lines that are new; a moved file is not new.
 # Usage: tests/format.sh [COMMIT]   new since COMMIT; tests/changes.sh has the default
-# `git clang-format-22 COMMIT` corrects them. Exit status 77: this is no Git repository.
+# `git clang-format-22 --extensions cpp,hpp COMMIT` corrects them.
+# Exit status 77: this is no Git repository.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tests/changes.sh

@@ -14,7 +14,7 @@ namespace {
 constexpr const char* retired_sentence = "It has no effect any more, and can be deleted.";
 
 template <class T>
-key retired_key(key_head head, value<T> how) {
+key retired_key(key_head head, const value<T>& how) {
   key made = described(std::move(head), how.type, how.accepted, retired_sentence);
   made.is_retired = true;
   made.read = [how, path = made.path](const node& from, const std::filesystem::path& folder,

@@ -5,6 +5,7 @@
 
 #include "actors/core/healing/substitutes.hpp"
 #include "actors/core/node/node.hpp"
+#include "messages/assertion.hpp"
 
 namespace starling::actors {
 
@@ -79,6 +80,7 @@ bool node::continue_fetch(time_point now, effects& out) {
   if (state_ == state::ready) return false;
   const bool listens = state_ == state::listening;
   if (listens) static_cast<void>(has_listened(now));
+  STARLING_ASSERT(fetch.has_value(), "a fetch continues that has not begun");
   for (const auto peer : fetch->step(surroundings_of(*plan_, id_), now))
     send(peer, messages::model_request{fetch->first(), {}}, out);
   if (!fetch->done()) return listens;

@@ -12,6 +12,7 @@
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/wire/admission.hpp"
 #include "actors/network/membership/host_quorum.hpp"
+#include "messages/assertion.hpp"
 
 namespace starling::actors {
 
@@ -51,6 +52,7 @@ bool peer_gate::record_guest() {
 }
 
 std::optional<rejection> peer_gate::judge(const messages::greeting& said, bool connected) {
+  STARLING_ASSERT(line_.has_value(), "a greeting is judged without a connection");
   auto& counters = peer_.totals();
 
   std::optional<rejection> why;
@@ -140,8 +142,9 @@ rejection peer_gate::reject_release() {
 std::string peer_gate::announcement() {
   const auto rule = rule_settings(*peer_.run);
   has_told_earlier_defaults_ = rule.contains(earlier_defaults_setting);
-  return inputs_->offers() + announced_settings(*peer_.settings.binding) + to_lines(rule) +
-         announced_runs();
+  const auto& binding = peer_.settings.binding;
+  STARLING_ASSERT(inputs_ && binding, "a host without settings announces them");
+  return inputs_->offers() + announced_settings(*binding) + to_lines(rule) + announced_runs();
 }
 
 bool peer_gate::has_new_rule() const {
