@@ -88,7 +88,8 @@ def test_a_ring_of_hosts_ends_with_the_model_of_one_process(tmp_path):
 
     results = [one.result() for one in run_hosts(tmp_path, train, (1, 3, 1), "ring")]
     alone = starling.Swarm(tmp_path / "swarm.yaml").train(Site)
-    assert alone.swarm_model is None and len({one.loss for one in results}) == 3
+    assert alone.swarm_model.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
+    assert len({one.loss for one in results}) == 3
     for result in results:
         assert result.swarm_model.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
         assert result.swarm_model.loss == pytest.approx(alone.loss)
