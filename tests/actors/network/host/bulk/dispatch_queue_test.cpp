@@ -26,7 +26,8 @@ TEST_CASE("waiting chunks are views, and a message is recognised until it has le
   const auto whole = large(messages::chunk_max / 2);
   actors::dispatch_queue queue(std::size_t{1} << 30U);
   for (auto& part : actors::bulk_sender(0).cut(update(whole))) queue.push(std::move(part));
-  CHECK(std::holds_alternative<messages::tensor_announcement>(*queue.pop()));
+  const auto first = queue.pop();
+  CHECK((first && std::holds_alternative<messages::tensor_announcement>(*first)));
   CHECK(std::get<messages::chunk>(*queue.pop()).bytes.bytes().data() == whole.bytes().data());
   CHECK(queue.holds(update(whole)));
   CHECK_FALSE(queue.holds(update(whole, 6)));

@@ -14,7 +14,7 @@ using namespace starling;
 namespace {
 
 /// How a host comes by its rule.
-enum class origin { unstated, edition_2, stated_majority, stated_quorum, stored };
+enum class origin : unsigned char { unstated, edition_2, stated_majority, stated_quorum, stored };
 
 /// Host a, and its gate for host b.
 struct gated_host {
@@ -54,7 +54,7 @@ struct gated_host {
   std::optional<actors::peer_gate> gate_;
 };
 
-const std::string said_by_0_5_0 = "healing 1: yes\nprotocol 4: yes\n";
+constexpr const char* said_by_0_5_0 = "healing 1: yes\nprotocol 4: yes\n";
 
 }  // namespace
 
@@ -92,7 +92,7 @@ TEST_CASE("beside a host that is silent on its rule, only the new defaults give 
 
 TEST_CASE("a silent host that names a signed list needs a majority") {
   gated_host a(origin::unstated);
-  CHECK(a.gate().accept_settings(said_by_0_5_0 + "the list of hosts: 1 abc\n"));
+  CHECK(a.gate().accept_settings(std::string(said_by_0_5_0) + "the list of hosts: 1 abc\n"));
   CHECK(actors::needs_majority(*a.run));
   CHECK(actors::agrees_on_model(*a.run));
 }
