@@ -17,7 +17,8 @@ bool continues_table_model(const swarm_options& options, const actors::plug_ins&
 }
 
 reader_version reader_of_start_model(const swarm_options& options, const run_wishes& wishes) {
-  return modules().reader_of_start(wishes.start_from.value(), options,
+  if (!wishes.start_from) return reader_version::unspecified;
+  return modules().reader_of_start(*wishes.start_from, options,
                                    wishes.host ? std::filesystem::path(wishes.host->data) : "");
 }
 

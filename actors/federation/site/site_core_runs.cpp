@@ -352,6 +352,7 @@ void site_core::start(local_run& run) {
     require(order.approvals.contains(site), site + " has not approved the run");
     std::ignore = run.plan.signed_by_site("approval 1", site, order.approvals.at(site));
   }
+  STARLING_ASSERT(run.known.has_value(), "a run starts that has not been reviewed");
   // An attempt that was ordered before this session may rest on a restored ledger.
   const bool is_unreconciled = run.known->review.epsilon > 0 && !run.was_ready;
   if (record.attempt == order.attempt || is_unreconciled)

@@ -221,9 +221,10 @@ std::string whole_run::compare_inputs(const actors::checkpoint& saved) const {
 void whole_run::choose_reader(const actors::plug_ins& own) {
   if (own.resumed) return;
   reject_earlier_reader(options_, wishes_);
-  if (!continues_table_model(options_, own, wishes_)) return;
+  const auto start = wishes_.start_from;
+  if (!start || !continues_table_model(options_, own, wishes_)) return;
   adopt_reader(reader_of_start_model(options_, wishes_));
-  adopt_schema(modules().notes_of_model(*wishes_.start_from), "--start-from", options_, wishes_);
+  adopt_schema(modules().notes_of_model(*start), "--start-from", options_, wishes_);
 }
 
 void whole_run::adopt_reader(reader_version stored) {

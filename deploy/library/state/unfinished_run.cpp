@@ -98,7 +98,7 @@ swarm_options as_begun(swarm_options options, swarm_use use, const resume_reques
   }
   if (is_current(*found)) return options;
   found->checkpoint.automatic.value() = is_automatic;  // saving changes no result
-  return *std::move(found);
+  return std::move(*found);
 }
 
 }  // namespace starling::deploy

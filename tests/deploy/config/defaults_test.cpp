@@ -12,8 +12,8 @@ using namespace starling;
 
 namespace {
 
-const std::string masked = "topology.kind: star\nsecure_aggregation.enabled: true\n";
-const std::string table = "data: {kind: csv, path: t.csv}\n";
+constexpr const char* masked = "topology.kind: star\nsecure_aggregation.enabled: true\n";
+constexpr const char* table = "data: {kind: csv, path: t.csv}\n";
 
 swarm_options options_of(const std::string& text, default_set set = default_set::current) {
   auto file = deploy::read_swarm_text(text, "swarm.yaml", "/", {}, set);
@@ -74,7 +74,7 @@ TEST_CASE("defaults: a stated base value stays, also in the printed file") {
 }
 
 TEST_CASE("defaults: edition 2 changes nothing") {
-  for (const auto& text : {table, masked, std::string("objective.kind: function\n")}) {
+  for (const std::string text : {table, masked, "objective.kind: function\n"}) {
     CHECK(deploy::to_yaml(on_hosts("swarm.edition: 2\n" + text)) ==
           deploy::to_yaml(on_hosts(text)));
   }
@@ -113,8 +113,9 @@ TEST_CASE("defaults: what was stored without an edition has the base values") {
   CHECK(deploy::to_yaml(earlier.front()) == deploy::to_yaml(stored));
   CHECK(deploy::swarm_identity(earlier.front()) == deploy::swarm_identity(stored));
   CHECK(deploy::swarm_identity(earlier.back()) == deploy::swarm_identity(on_hosts(table)));
-  CHECK(deploy::earlier_defaults(on_hosts("swarm.edition: 2\n" + table)).front().defaults.set ==
-        default_set::edition_2);
+  CHECK(deploy::earlier_defaults(on_hosts(std::string("swarm.edition: 2\n") + table))
+            .front()
+            .defaults.set == default_set::edition_2);
   CHECK(deploy::first_swarm_identity(on_hosts("")) ==
         deploy::first_swarm_identity(on_hosts("", 10, default_set::stored)));
 }
@@ -136,7 +137,7 @@ TEST_CASE("defaults: a retired key is hashed as in release 0.5.0, and is not pri
 }
 
 TEST_CASE("defaults: hosts that compare equal sum running statistics in the same width") {
-  const std::string normed = masked +
+  const std::string normed = std::string(masked) +
                              "data: {samples: 200, side: 4}\n"
                              "model: {kind: network, stack: [dense 4, batch_norm, dense 10]}\n";
   const auto is_wide = [](const swarm_options& options) {
@@ -148,7 +149,8 @@ TEST_CASE("defaults: hosts that compare equal sum running statistics in the same
   };
   for (const std::string value : {"", "auto", "true", "false"}) {
     CAPTURE(value);
-    const auto text = normed + (value.empty() ? "" : wide_statistics_path + (": " + value));
+    auto text = normed;
+    if (!value.empty()) text.append(wide_statistics_path).append(": ").append(value);
     const auto fresh = on_hosts(text);
     CHECK(is_wide(fresh));
     CHECK(deploy::retired_key_warnings(fresh).size() == (value == "false" ? 1 : 0));

@@ -16,7 +16,8 @@ std::string reading_of(const std::string& more, default_set set = default_set::c
   std::string values;
   for (const char* path :
        {"data.reader", "data.test_fraction", "data.validation_fraction", "data.detect_regression"})
-    values += (values.empty() ? "" : " ") + deploy::find_key(path)->write(file->options).value();
+    values +=
+        (values.empty() ? "" : " ") + deploy::find_key(path)->write(file->options).value_or("none");
   return values;
 }
 
