@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "actors/core/plan/plug_ins.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "actors/core/task/learning.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "messages/threads/thread_driver.hpp"
