@@ -7,13 +7,13 @@
 #pragma once
 #pragma GCC system_header
 
-#include_next <caf/detail/init_fun_factory.hpp>
-
 #include <memory>
 #include <tuple>
 #include <utility>
 
-#include <caf/behavior.hpp>
+#include <caf/behavior.hpp>  // CAF's header needs it, and does not include it
+
+#include_next <caf/detail/init_fun_factory.hpp>
 
 namespace caf::detail {
 

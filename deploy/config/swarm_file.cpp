@@ -259,7 +259,9 @@ problem refuse_edition_1(const swarm_file& file, swarm_options as_written,
   }
   const auto missing = missing_printed_key(as_written);
   if (!missing) return std::nullopt;
-  return error_at(file, edition_path, *missing + " is not stated, and " + edition_1_remedy());
+  return error_at(
+      file, edition_path,
+      "this file does not state every key (it lacks " + *missing + "), and " + edition_1_remedy());
 }
 
 privacy_options::mention privacy_mention(const swarm_file& file) {

@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/core/identity/agreement_message.hpp"
 #include "actors/simulator/scenario_driver.hpp"
 #include "tests/simulation/written_scenario.hpp"
 

@@ -100,7 +100,7 @@ TEST_CASE("defaults: edition 1 is accepted only in a file that states every key"
   auto shorter = printed;
   const std::string line = "  continue_with: quorum\n";
   shorter.erase(shorter.find(line), line.size());
-  CHECK(error_of(shorter).starts_with("hosts.continue_with is not stated"));
+  CHECK(error_of(shorter).contains("it lacks hosts.continue_with"));
   CHECK(error_of("swarm.edition: 3") == "there is no edition 3; delete the key");
   CHECK_THROWS_AS((void)swarm_builder().edition(1), invalid_swarm);
   CHECK_THROWS_AS((void)swarm_builder().edition(3), invalid_swarm);

@@ -194,7 +194,8 @@ TEST_CASE("a radius beyond every float makes centered clipping the mean, finite 
 TEST_CASE("published vectors: centered clipping") {
   const auto file = outside::vectors("published.json");
   if (!file) return;
-  const auto& published = outside::named(file->at("aggregators"), "CenteredClipping");
+  const std::string name = "CenteredClipping";
+  const auto& published = outside::named(file->at("aggregators"), name);
   const auto& with = published.at("params");
   centered_clipping rule({.radius = with.at("tau").get<double>(), .iterations = with.at("L")});
   const auto all = cases::contributions_of(file->at("X").get<oracle::rows>());
