@@ -45,7 +45,8 @@ void check_one_result(const actors::scenario& drawn, std::size_t hosts) {
   REQUIRE(results.size() == hosts);
   for (const auto& one : results) {
     CHECK(one.run_id == results.front().run_id);
-    CHECK(one.agreed.value().signatures.size() == hosts);
+    const auto signatures = one.agreed ? one.agreed->signatures.size() : 0;
+    CHECK(signatures == hosts);
     CHECK_FALSE(one.swarm_model);
     for (const auto& warning : one.warnings) CHECK_FALSE(warning.contains("agree_on_model"));
   }
