@@ -158,6 +158,28 @@ TEST_CASE("one result: peers agree on the model that one process saves") {
   }
 }
 
+TEST_CASE("one result: a round without a site does not stay the best one once the site is back") {
+  using kind = actors::host_fault::kind;
+  for (const bool another_restarts : {false, true}) {
+    CAPTURE(another_restarts);
+    // No round improves on the first one that counts. Host a leaves before round 10, the first
+    // that is evaluated.
+    auto drawn = written_scenario(
+        "topology.kind=gossip; swarm.nodes=5; rounds.max=200; evaluation.every=10; "
+        "rounds.patience=100; rounds.min_delta=1e9; hosts.continue_with=majority; "
+        "checkpoint.automatic=true",
+        {1, 1, 1, 1, 1});
+    drawn.options.hosts.agree_on_model = true;
+    drawn.host_faults = {{kind::stop, 0, 200ms, 3s}};
+    if (another_restarts) drawn.host_faults.push_back({kind::stop, 1, 1500ms, 200ms});
+    const auto results = actors::run_scenario(drawn).results;
+    REQUIRE(results.size() == 5);
+    const auto& record = results.front().agreed.value().record;
+    CHECK(record.best_round > record.rounds - record.sites.at(0).rounds);
+    for (const auto& one : results) CHECK(one.best_round == record.best_round);
+  }
+}
+
 TEST_CASE("one result: a ring waits for the models behind a slow link") {
   auto drawn = written_scenario(
       "topology.kind=ring; swarm.nodes=8; rounds.max=1; rounds.deadline=60s; "

@@ -186,6 +186,7 @@ std::optional<saved_progress> progress_of(const checkpoint& from) {
   archive a(from.progress);
   a(read);
   if (a.has_more()) a(read.best.personal_models);
+  if (a.has_more()) a(read.before_absence.emplace());
   return a.complete() ? std::optional(read) : std::nullopt;
 }
 

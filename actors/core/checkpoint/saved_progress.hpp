@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -29,11 +30,23 @@ struct evaluated_round {
   }
 };
 
+/// The state of early stopping after the last round that all hosts have evaluated.
+struct complete_evaluation {
+  evaluated_round best;
+  std::uint64_t without_improvement = 0;
+
+  static auto saved_fields(auto& self) {
+    return std::tie(self.best, self.best.personal_models, self.without_improvement);
+  }
+};
+
 /// What the result of a run takes from earlier rounds: `checkpoint::progress`.
 struct saved_progress {
   evaluated_round best;                   ///< With `rounds.patience`.
   std::uint64_t without_improvement = 0;  ///< Evaluations since `best`.
   evaluated_round best_point;             ///< The particles' best point, or the last model.
+  /// While later rounds lack a host. It follows the personal models of `best`.
+  std::optional<complete_evaluation> before_absence{};
 
   static auto saved_fields(auto& self) {
     return std::tie(self.best, self.without_improvement, self.best_point);

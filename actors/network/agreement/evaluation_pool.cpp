@@ -29,7 +29,12 @@ evaluation_pool::figures evaluation_pool::pooled(std::uint64_t round,
   for (std::size_t host = 0; host < by_host_.size(); ++host) {
     const auto& rounds = by_host_[host].by_round;
     const auto after = rounds.upper_bound(round);
-    if (!counted[host] || after == rounds.begin()) continue;
+    if (!counted[host]) continue;
+    if (after == rounds.begin()) {
+      const bool has_no_examples = rounds.empty() && by_host_[host].next_round > 0;
+      is_stale = is_stale || !has_no_examples;
+      continue;
+    }
     const auto& [measured_in, last] = *std::prev(after);
     is_stale = is_stale || measured_in != round;
     const auto weight = static_cast<double>(last.examples);

@@ -23,7 +23,8 @@ class evaluation_pool {
   [[nodiscard]] bool has_passed(std::size_t host, std::uint64_t round) const;
 
   /// The bounded mean over the `counted` hosts. A host without figures of this round counts with
-  /// its last, so that rounds stay comparable. NaN where no host has any.
+  /// its last, so that rounds stay comparable, and is left out if it has none yet. Either makes the
+  /// result stale. NaN where no host has any.
   [[nodiscard]] figures pooled(std::uint64_t round, const std::vector<bool>& counted,
                                std::size_t liars) const;
 

@@ -238,7 +238,7 @@ class progress {
   evaluated_round best_;       ///< The best round so far, where `rounds.patience` asks for it.
   std::uint64_t in_vain_ = 0;  ///< Evaluations since then.
   /// Those two after the last evaluation by all hosts, while the later ones lack a host.
-  std::optional<std::pair<evaluated_round, std::uint64_t>> before_absence_;
+  std::optional<complete_evaluation> before_absence_;
   bool begun_ = false;
   std::uint64_t saved_round_ = 0;    ///< Of the last checkpoint.
   std::uint64_t repeats_until_ = 0;  ///< As last warned of.

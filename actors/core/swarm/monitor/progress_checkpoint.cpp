@@ -42,10 +42,12 @@ void progress::assemble_checkpoint(messages::round_number number) {
     so_far.best_point = latest_figures();
     if (plan_->best_wins()) so_far.best_point.round = number.value;
   }
-  if (so_far.best.round != 0 || !so_far.best.model.empty() || so_far.best_point.round != 0) {
+  if (so_far.best.round != 0 || !so_far.best.model.empty() || so_far.best_point.round != 0 ||
+      before_absence_) {
     archive a;
     a(so_far);
-    if (!best_.personal_models.empty()) a(so_far.best.personal_models);
+    if (!best_.personal_models.empty() || before_absence_) a(so_far.best.personal_models);
+    if (before_absence_) a(*before_absence_);
     next.progress = a.take();
   }
   due_.push_back(std::make_shared<const checkpoint>(std::move(next)));
@@ -73,6 +75,7 @@ void progress::resume(const checkpoint& from) {
   if (plan_->options.rounds.patience > 0) {
     best_ = so_far.best;
     in_vain_ = so_far.without_improvement;
+    before_absence_ = so_far.before_absence;
   }
   if (so_far.best_point.round == 0) return;
   last_evaluated_ = so_far.best_point.round;

@@ -171,7 +171,10 @@ void progress::decide_on_pooled(round_report& report) {
   // compete only until the host is back.
   if (with_absent.is_stale && !before_absence_) before_absence_.emplace(best_, in_vain_);
   if (!with_absent.is_stale && before_absence_) {
-    if (best_.round != before_absence_->first.round) std::tie(best_, in_vain_) = *before_absence_;
+    if (best_.round != before_absence_->best.round) {
+      best_ = std::move(before_absence_->best);
+      in_vain_ = before_absence_->without_improvement;
+    }
     before_absence_.reset();
   }
   pooled.loss = with_absent.loss;

@@ -20,6 +20,17 @@ TEST_CASE("evaluation pool: hosts count by examples, and a silent one with its l
   CHECK_FALSE(pool.pooled(2, {true, false}, 0).is_stale);
 }
 
+TEST_CASE("evaluation pool: rounds before the first figures of a host with examples are stale") {
+  actors::evaluation_pool pool(3);
+  pool.add(0, 1, {4, 0, 30});
+  pool.add(2, 1, {0, 0, 0});
+  CHECK_FALSE(pool.pooled(1, {true, false, true}, 0).is_stale);
+  CHECK(pool.pooled(1, {true, true, true}, 0).is_stale);
+  pool.add(1, 2, {8, 1, 10});
+  CHECK(pool.pooled(1, {true, true, true}, 0).is_stale);
+  CHECK(pool.pooled(1, {true, true, true}, 0).loss == 4);
+}
+
 TEST_CASE("evaluation pool: a liar decides nothing, even if it answers first") {
   actors::evaluation_pool pool(3);
   pool.add(0, 1, {0, 1, 1'000'000'000});
