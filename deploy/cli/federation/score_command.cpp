@@ -26,6 +26,7 @@
 #include "optimizers/datasets/declared/declared_table.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/inference/inputs/table_misfits.hpp"
+#include "optimizers/inference/inputs/unit_factors.hpp"
 #include "optimizers/inference/model_examples.hpp"
 #include "optimizers/inference/unseen_rows.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
@@ -99,6 +100,7 @@ optimizers::model_examples read_rows(const optimizers::trained_model& model,
                                      const dataset::options& data) {
   optimizers::examples_source from{*optimizers::path_of(data)};
   if (const auto* table = std::get_if<dataset::csv>(&data)) from.written = *table;
+  optimizers::erase_unused_columns(from.written.columns, model.schema);
   if (const auto* arrays = std::get_if<dataset::npz>(&data)) from.arrays = arrays->arrays;
   attribution why{run_cause::bad_setting};
   auto rows = optimizers::read_examples(model, from, why);

@@ -75,6 +75,15 @@ bool unit_factors::differ_by_site() const {
   return std::ranges::any_of(sites, [&](const auto& site) { return site.second != by_default(); });
 }
 
+void erase_unused_columns(std::vector<starling::dataset::column>& columns,
+                          const table_schema& schema) {
+  if (schema.inputs.empty()) return;
+  std::erase_if(columns, [&](const auto& column) {
+    return !is_column_position(column.name) &&
+           !model_column(schema.inputs, schema.label, column.name);
+  });
+}
+
 messages::result<column_factors, std::string> choose_factors(
     const unit_factors& units, const table_schema& schema, const std::string& site,
     const std::vector<starling::dataset::column>& overrides) {

@@ -31,6 +31,11 @@ struct unit_factors {
 /// last entry for a column counts.
 column_factors factors_of_table(const starling::dataset::csv& table, const dataset& train);
 
+/// Removes the columns that a model of a table does not read. A site states the units of its whole
+/// table, whatever the model.
+void erase_unused_columns(std::vector<starling::dataset::column>& columns,
+                          const table_schema& schema);
+
 /// The factors of `site` (empty: the default), with those of `overrides` in their place.
 ///
 /// Errors: a site or a column that the model does not have.

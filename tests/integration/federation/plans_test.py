@@ -75,7 +75,7 @@ class Plans(consortium.Consortium):
                     self.assertEqual("share_attached: true" in text, shares)
 
     def test_a_private_model_keeps_its_reader(self):
-        self.found(["north", "west"])
+        self.found()
         self.verified(run := self.submit(file="private.yaml"))
         self.assertEqual(self.settings(run)["data.reader"], "3")
         self.assertRegex((self.folder / run / "model.safetensors").read_bytes(),

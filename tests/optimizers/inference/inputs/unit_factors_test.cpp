@@ -18,6 +18,10 @@ TEST_CASE("a site or a factor can be named, if the model has it") {
   CHECK(choose_factors(units, schema, "east").error().starts_with("the model has no site 'east'"));
   CHECK_FALSE(choose_factors(units, schema, "", {{"suger", use::number, 2}}));
   CHECK_FALSE(choose_factors(units, schema, "", {{"age", use::drop}}));
+  std::vector<starling::dataset::column> of_site{{"height", use::number, 2},
+                                                 {"Sugar", use::number, 3}};
+  erase_unused_columns(of_site, schema);
+  CHECK(*choose_factors(units, schema, "", of_site) == column_factors{{"sugar", 3}});
   CHECK_FALSE(factors_by_input({{"5", 2}}, schema));
 }
 
