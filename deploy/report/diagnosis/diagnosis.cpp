@@ -351,9 +351,11 @@ diagnosis diagnose(const run_result& result, const swarm_options& options, const
               std::move(preferences)};
     }
   }
-  if (chance < 1 && result.accuracy > chance &&
-      (chance + spread >= 1 || result.accuracy > chance + 0.1 ||
-       (result.held_out && ranking_beats_guessing(*result.held_out)))) {
+  const bool even_perfect_is_guessing = chance + spread >= 1;
+  const bool looks_better =
+      result.accuracy > chance && (result.accuracy > chance + 0.1 ||
+                                   (result.held_out && ranking_beats_guessing(*result.held_out)));
+  if (chance < 1 && (even_perfect_is_guessing || looks_better)) {
     return {"the test set is too small to tell " + describe(measure::fraction, result.accuracy) +
                 " from guessing, with " + grouped(blind.examples) + " examples",
             {"add rows, or raise " + with_value("data.test_fraction", options)}};

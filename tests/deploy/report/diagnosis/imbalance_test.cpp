@@ -51,6 +51,14 @@ TEST_CASE("a site that holds out one class only is not told that the model learn
         std::string::npos);
 }
 
+TEST_CASE("three test rows do not show that the model learned nothing") {
+  run_result r = deploy::testing::sample_run(10).result;
+  r.accuracy = 2.0 / 3;
+  r.held_out = nullptr;
+  CHECK(to_string(deploy::diagnose(r, {}, {2, 3, 2.0 / 3, true}))
+            .starts_with("the test set is too small to tell 66.67 % from guessing"));
+}
+
 TEST_CASE("accuracy that a threshold gave up is not taken for learning nothing") {
   const auto said = [](const swarm_options& o, std::uint64_t sick, std::uint64_t well, double auc) {
     auto f = std::make_shared<held_out_figures>();
