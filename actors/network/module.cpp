@@ -51,6 +51,7 @@ class connected_hosts final : public host_connections {
     if (left.why.empty() || result.succeeded()) return;
     result.stopped_by = result.rounds > 0 ? stop_reason::hosts_gone : stop_reason::quorum_lost;
     result.detail = std::move(left.why);
+    result.finished_elsewhere = left.finished_elsewhere;
   }
 
  private:

@@ -126,6 +126,8 @@ ordered summary_json(const run_result& result, std::string_view diagnosis) {
                  {"accuracy_min", json_number<ordered>(result.accuracy_min)},
                  {"samples", result.samples},
                  {"seconds", json_number<ordered>(result.seconds)}};
+  if (result.stopped_by == stop_reason::hosts_gone || result.finished_elsewhere)
+    out["finished_elsewhere"] = result.finished_elsewhere;
   if (!result.run_id.empty()) out["run_id"] = printable(result.run_id);
   if (!result.rule.empty()) out["rule"] = printable(result.rule);
   if (!result.model_scope.empty()) out["model_scope"] = printable(result.model_scope);
@@ -304,6 +306,17 @@ void read_groups(object_reader& in, std::vector<node_group>& out,
   }
 }
 
+void read_finished_elsewhere(object_reader& in, run_result& out) {
+  const json* member = in.find("finished_elsewhere");
+  if (member == nullptr) {  // releases up to 0.5.0 stored it only as these words
+    out.finished_elsewhere = out.detail.ends_with(": the run has finished there");
+  } else if (member->is_boolean()) {
+    out.finished_elsewhere = member->get<bool>();
+  } else {
+    in.complain("finished_elsewhere", "true or false");
+  }
+}
+
 void read_head(object_reader& in, run_result& out) {
   in.require("name");
   in.read("name", out.name);
@@ -312,6 +325,7 @@ void read_head(object_reader& in, run_result& out) {
   in.read("rounds", out.rounds);
   read_stop_reason(in, out.stopped_by);
   in.read("detail", out.detail);
+  read_finished_elsewhere(in, out);
   in.read("run_id", out.run_id);
   in.read("rule", out.rule);
   in.read("model_scope", out.model_scope);

@@ -92,7 +92,4 @@ class host_presence {
   opinions held_{0};
 };
 
-/// Ends the reason with which a host gives up, if the others have ended well.
-inline constexpr std::string_view finished_elsewhere_note = ": the run has finished there";
-
 }  // namespace starling::actors

@@ -348,6 +348,8 @@ struct run_result {
   std::uint64_t script_peak_rss_bytes =
       0;                    ///< The sum over this process's scripts and their ranks.
   std::string generated{};  ///< `split.prompt` and what follows it.
+  /// This host has given up because others, which it needs, have finished the run.
+  bool finished_elsewhere = false;
 
   void warn(run_cause cause, std::string text) {
     warnings.push_back(attributed(causes, {cause}, std::move(text)));

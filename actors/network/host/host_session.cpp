@@ -315,7 +315,7 @@ void host_session::carry_out(const muster::effects& todo) {
   if ((now == state::over || now == state::failed) && !std::exchange(departed_, true)) {
     io_->depart(
         {now == state::over ? others_.given_up() : "the others did not come: " + muster_.missing(),
-         std::move(results_)});
+         std::move(results_), others_.finished_elsewhere()});
 
     if (now == state::failed) io_->interrupt();
   }

@@ -344,7 +344,8 @@ void attendance::judge(time_point now, notices& out) {
               (hopeful ? "for " + within : "permanently");
   if (lacks_sites(false) && !options_.holds_stages)
     given_up_ += " (hosts.minimum is " + std::to_string(options_.sites_min) + ')';
-  if (!hopeful && std::ranges::any_of(peers_, &peer::finished)) given_up_ += finished_note;
+  finished_elsewhere_ = !hopeful && std::ranges::any_of(peers_, &peer::finished);
+  if (finished_elsewhere_) given_up_ += ": the run has finished there";
 }
 
 bool attendance::is_needed(std::size_t host) const {

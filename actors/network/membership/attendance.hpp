@@ -2,7 +2,6 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -68,8 +67,6 @@ class attendance {
     run_cause cause = run_cause::unspecified;
   };
   using notices = std::vector<notice>;
-  /// How `given_up` ends where a host has left because the run was over for it.
-  static constexpr std::string_view finished_note = finished_elsewhere_note;
 
   explicit attendance(attendance_options options);
 
@@ -136,6 +133,8 @@ class attendance {
   [[nodiscard]] bool held() const { return held_since_.has_value(); }
   /// Why the run is to end with what it has; empty: it is not.
   [[nodiscard]] const std::string& given_up() const { return given_up_; }
+  /// Whether it has given up because hosts that it needs have finished the run.
+  [[nodiscard]] bool finished_elsewhere() const { return finished_elsewhere_; }
 
  private:
   [[nodiscard]] bool is_seat(std::size_t host) const {
@@ -193,6 +192,7 @@ class attendance {
   messages::round_number round_;
   std::optional<messages::time_point> held_since_;
   std::string given_up_;
+  bool finished_elsewhere_ = false;
   host_set reachable_;  ///< Empty unless the links are sparse.
   std::string stored_list_;
   bool waits_above_ = false;

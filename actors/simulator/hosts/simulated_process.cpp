@@ -267,6 +267,7 @@ void simulated_process::settle() {
       result_->stopped_by =
           result_->rounds > 0 ? stop_reason::hosts_gone : stop_reason::quorum_lost;
       result_->detail = departure_->why;
+      result_->finished_elsewhere = departure_->finished_elsewhere;
     }
     for (const auto& one : figures(counters()))
       result_->between_hosts[std::string(one.name)] += one.value;

@@ -8,7 +8,6 @@
 #include "actors/audit/encryption/file_cipher_driver.hpp"
 #include "actors/audit/manifest/manifest.hpp"
 #include "actors/core/plan/plug_ins.hpp"
-#include "actors/core/reports/host_presence.hpp"
 #include "deploy/config/defaults.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
@@ -70,8 +69,8 @@ std::optional<std::string> finished_by_report(const swarm_options& options,
   std::string diagnosis;
   const auto result = from_json(*json, &diagnosis);
   if (!result) return std::nullopt;
-  const bool others_finished = result->stopped_by == stop_reason::hosts_gone &&
-                               result->detail.ends_with(actors::finished_elsewhere_note);
+  const bool others_finished =
+      result->stopped_by == stop_reason::hosts_gone && result->finished_elsewhere;
   if (!result->succeeded() && !others_finished) return std::nullopt;
   const auto configuration = read_report_file(folder / "swarm.yaml", key);
   if (!configuration) return std::nullopt;

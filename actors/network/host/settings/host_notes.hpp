@@ -99,6 +99,7 @@ struct farewell {
   std::string why;  ///< Why nothing began, or went on; empty: all went well.
   /// By host: what it had to say of its result.
   std::map<std::size_t, std::vector<std::uint8_t>> results{};
+  bool finished_elsewhere = false;  ///< See `run_result::finished_elsewhere`.
 };
 
 using courier_order = std::variant<messages::letter, tell_host, messages::notices,

@@ -181,6 +181,13 @@ TEST_CASE("where nodes vote, so many must be there as decide") {
   CHECK_FALSE(a.held());
   (void)a.heard(2, {host_phase::leaving, false, {10}}, start);
   CHECK(a.given_up() == "cannot continue without c, d, gone permanently");
+  CHECK_FALSE(a.finished_elsewhere());
+
+  auto late = begun(o);
+  (void)late.heard(1, {host_phase::finished, false, {10}}, start);
+  (void)late.heard(3, {host_phase::leaving, false, {10}}, start);
+  (void)late.heard(2, {host_phase::leaving, false, {10}}, start);
+  CHECK(late.finished_elsewhere());
 }
 
 TEST_CASE("a member of a tree goes on as long as the host above it is there") {

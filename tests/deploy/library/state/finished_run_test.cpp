@@ -2,30 +2,31 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/network/membership/attendance.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "deploy/report/run_json.hpp"
 #include "tests/support/scratch_folder.hpp"
 
 TEST_CASE("a run is over if its own report says so, and not if it was cut short or has changed") {
   using namespace starling;
   const support::scratch_folder folder;
   swarm_options options;
-  const auto over_after = [&](stop_reason reason, const std::string& detail = {}) {
+  const auto over_after = [&](stop_reason reason, bool finished_elsewhere = false) {
     deploy::report_input earlier;
     earlier.configuration = deploy::to_yaml(swarm_options{});
     earlier.result.rounds = 7;
     earlier.result.stopped_by = reason;
-    earlier.result.detail = detail;
+    earlier.result.detail = "cannot continue without a: the run has finished there";
+    earlier.result.finished_elsewhere = finished_elsewhere;
     REQUIRE(deploy::write_run_directory(folder.path(), earlier));
     return deploy::finished_before(options, folder.path().string(), {}).has_value();
   };
   CHECK_FALSE(deploy::finished_before(options, folder.path().string(), {}));
   CHECK(over_after(stop_reason::rounds_done));
   CHECK(over_after(stop_reason::no_improvement));
-  CHECK(over_after(stop_reason::hosts_gone, "a" + std::string(actors::attendance::finished_note)));
-  CHECK_FALSE(over_after(stop_reason::hosts_gone, "cannot continue without a, gone permanently"));
+  CHECK(over_after(stop_reason::hosts_gone, true));
+  CHECK_FALSE(over_after(stop_reason::hosts_gone));
   CHECK_FALSE(over_after(stop_reason::interrupted));
   CHECK_FALSE(over_after(stop_reason::quorum_lost));
   ++options.rounds.max;
@@ -33,6 +34,18 @@ TEST_CASE("a run is over if its own report says so, and not if it was cut short 
   options = {};
   ++options.seed;
   CHECK_FALSE(over_after(stop_reason::rounds_done));
+}
+
+TEST_CASE("a report of release 0.5.0 still says that the others have finished") {
+  const auto read = [](const std::string& members) {
+    return starling::deploy::from_json(
+        R"({"name": "a", "stopped_by": "hosts_gone", "per_round": [], )" + members + '}');
+  };
+  const auto finished = read(R"("detail": "without a: the run has finished there")");
+  const auto gone = read(R"("detail": "without a, gone permanently")");
+  CHECK((finished && finished->finished_elsewhere));
+  CHECK((gone && !gone->finished_elsewhere));
+  CHECK_FALSE(read(R"("finished_elsewhere": "yes")"));
 }
 
 TEST_CASE("a run is over if its checkpoint is of the last round") {
