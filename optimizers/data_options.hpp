@@ -131,6 +131,7 @@ struct npy {
   double test_fraction = 0.2;
   bool regression = false;
   scaling scale = scaling::found_out;
+  bool by_position = false;  ///< Holds examples out as releases up to 0.5.0 did. It is no key.
 };
 /// An .npz file: NumPy arrays by name.
 struct npz {
@@ -140,6 +141,7 @@ struct npz {
   double test_fraction = 0.2;  ///< Where no arrays are for that.
   bool regression = false;
   scaling scale = scaling::found_out;
+  bool by_position = false;  ///< Holds examples out as releases up to 0.5.0 did. It is no key.
 };
 /// PNG and JPEG files in a folder for each class; these in train and test, or split.
 struct pictures {
@@ -148,6 +150,7 @@ struct pictures {
   bool colour = false;    ///< Three inputs a pixel; else its brightness.
   double test_fraction = 0.2;
   scaling scale = scaling::range;
+  bool by_position = false;  ///< Holds examples out as releases up to 0.5.0 did. It is no key.
 };
 /// A text file, learned token by token.
 struct text {
@@ -160,6 +163,7 @@ struct text {
   /// A Hugging Face folder or a run directory whose tokenizer is used instead; empty: that of a
   /// pretrained model, if there is one.
   std::filesystem::path tokenizer{};
+  bool by_position = false;  ///< Holds examples out as releases up to 0.5.0 did. It is no key.
 };
 /// A table with a short text and its class in each row.
 struct sentences {

@@ -88,7 +88,8 @@ struct exchange_options {
   std::string compression_down = "auto";
   shard_mode shards = shard_mode::automatic;
   bool send_ahead = false;  ///< A star returns ranges of the result before it has all updates.
-  /// With `overlap`: the last round trains before it sends. None: it does not, with a warning.
+  /// With `overlap`: the last round trains before it sends. None: it does, unless the run
+  /// was stored by release 0.5.0 or earlier.
   std::optional<bool> flush{};
 };
 
@@ -198,6 +199,9 @@ struct evaluation_options {
   float threshold = 0;      ///< Probability from which `positive` is predicted; 0: the likeliest.
   std::string positive{};   ///< A class's name; empty: the one called 1, true or yes.
   bool alone = false;       ///< Afterwards each node trains by itself, for comparison.
+  /// Without validation rows, half of the held-out examples judge the rounds. None: where Starling
+  /// has held them out, and patience or a goal ends the run.
+  std::optional<bool> validate{};
 };
 
 /// One-for-one: only the crashed node is restarted.
@@ -425,6 +429,14 @@ struct default_options {
   bool had_particle_swarm = false;
 };
 
+/// What a run takes over from the checkpoint or the model that it continues. None of it is a key.
+struct held_out_options {
+  bool by_position = false;  ///< Arrays, pictures and texts are split as up to release 0.5.0.
+  /// Such a release has begun this very run, whose figures stay those of the same examples.
+  bool is_stored_run = false;
+  std::optional<std::uint64_t> seed{};  ///< Of the keyed hash; none: the swarm's.
+};
+
 struct swarm_options {
   std::string name = "swarm";
   std::size_t nodes = 10;
@@ -469,6 +481,7 @@ struct swarm_options {
   split_options split{};
   default_options defaults{};
   search_options search{};
+  held_out_options held_out{};
 
   [[nodiscard]] bool needs_shared_search() const {
     return std::holds_alternative<objective::process>(objective) || !search.variables.empty() ||

@@ -67,6 +67,7 @@ struct member_examples {
   std::size_t train = 0;
   std::size_t test = 0;
   std::size_t nodes = 1;  ///< Among which its examples are divided.
+  std::size_t validation = 0;  ///< Its held-out examples that have become validation examples.
 };
 
 /// The positive class is predicted where its probability is at least `probability`; otherwise the
@@ -98,6 +99,8 @@ struct data_split {
   std::shared_ptr<const dataset> validation{};
   std::shared_ptr<const typed_schema> schema{};  ///< Of a table of reader 3; else null.
   std::shared_ptr<const table_summary> table{};  ///< Null unless the examples are rows of a table.
+  /// A keyed hash has chosen `test` among arrays, pictures or texts.
+  bool is_split_by_hash = false;
 };
 
 /// A square in the last rows and columns of an image, by which a backdoor knows it.
