@@ -45,7 +45,7 @@ STARLING_FIELDS(run_result, name, seed, nodes, rounds, stopped_by, detail, best_
                 personal, agents, host, groups, bytes_encoded, privacy, secure_aggregation, program,
                 reinforcement, replay, run_id, warnings, rule, model_scope, agreed, sites,
                 diagnosis, verdicts_by_peer, examples, causes, failure, swarm_model, sums, stages,
-                search, script_peak_rss_bytes, generated)
+                search, script_peak_rss_bytes, generated, host_model, lacks_agreement)
 STARLING_FIELDS(search_counts, evaluations, failed, checks, budget)
 STARLING_FIELDS(search_outcome, counts, point, constraints, is_feasible, best_evaluation,
                 improvements, journal, variables, constraint_names)
@@ -55,7 +55,7 @@ STARLING_FIELDS(search_outcome::improvement, evaluation, value)
 STARLING_FIELDS(stage_summary, node, pipeline, part, first_block, blocks, parameters, micro_batches,
                 rounds_skipped, busy_seconds, idle_seconds, part_hash)
 STARLING_FIELDS(summed_array, shape, values)
-STARLING_FIELDS(agreed_model, parameters, hash, loss, accuracy, hosts)
+STARLING_FIELDS(agreed_model, parameters, hash, loss, accuracy, hosts, examples)
 STARLING_FIELDS(attribution, cause, subject)
 STARLING_FIELDS(audit_record, what, round, by, peer, why, rule, measured, limit, detail)
 STARLING_FIELDS(counted_node, share, equal, weighted)

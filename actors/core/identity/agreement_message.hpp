@@ -43,6 +43,7 @@ struct agreement_message {
     hello,       ///< `number` is its last round; `text` and the record's epsilon are a forecast.
     evaluation,  ///< Of round `number`, on `size` examples.
     report,      ///< Its own result. The model has `size` bytes; `text` is its privacy history.
+                 ///< With islands, `loss` is the value of its best point.
     signature,   ///< `text` signs the record, at attempt `number`.
     withdrawal,  ///< Its run has failed; privacy as in a report.
     request,     ///< For the model with hash `text`, from byte `number`.
@@ -51,6 +52,7 @@ struct agreement_message {
     progress,    ///< It has fetched `number` chunks of the nodes' models so far.
     figures,     ///< Of the agreed model with hash `text`, on `size` examples.
     usage,       ///< Only `used`: what is new since the last.
+    stopping,    ///< It has been told to stop, and would agree on a model with others that are.
   };
 
   std::uint8_t what = hello;

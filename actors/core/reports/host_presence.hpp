@@ -15,8 +15,8 @@ namespace starling::actors {
 struct root_state;
 struct root_term;
 
-/// Who looks whether a host is there.
-enum class lookout : unsigned char { membership, connections };
+/// Who looks whether a host is there. The agreement only holds the rounds, while this host stops.
+enum class lookout : unsigned char { membership, connections, agreement };
 
 /// To the monitor: news of another host, for the agreement on the result.
 struct host_event {

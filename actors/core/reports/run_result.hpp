@@ -237,14 +237,15 @@ struct round_report {
   }
 };
 
-/// The one model of a run with `hosts.agree_on_model`: the same in every process of the run.
+/// A final model with its figures: the one of all hosts, or the one of a single host.
 struct agreed_model {
   messages::tensor parameters;
   std::string hash;  ///< BLAKE2b-256 of `parameters`, hex.
   /// Over the held-out examples of all hosts; NaN where none has any, or may tell of them.
   double loss = 0;
   double accuracy = 0;
-  std::uint64_t hosts = 0;  ///< Behind these figures; 0 in one process.
+  std::uint64_t hosts = 0;     ///< Behind these figures; 0 in one process.
+  std::uint64_t examples = 0;  ///< Likewise.
 };
 
 /// One node of a split model.
@@ -305,7 +306,8 @@ struct run_result {
   /// Of each peer, in (0, 1): the mean over the honest members that have seen it; empty where
   /// nobody keeps a book.
   std::map<messages::node_id, double> reputation{};
-  messages::tensor model;  ///< The nodes' mean, trimmed under a defence, or their best point.
+  /// The nodes' mean, trimmed under a defence, or their best point. On a host, the agreed one.
+  messages::tensor model;
   /// What passed between this process and the other hosts: names of figures, or "refused REASON".
   std::map<std::string, std::uint64_t> between_hosts{};
   std::uint64_t claims_checked = 0;  ///< Evaluations spent on what peers claim.
@@ -341,7 +343,7 @@ struct run_result {
   std::uint64_t examples = 0;  ///< Behind `loss`, `accuracy` and `metrics`, in this process.
   attributions causes{};       ///< Of `warnings`.
   attribution failure{};       ///< Where more is known than `stopped_by` says.
-  std::optional<agreed_model> swarm_model{};       ///< Only with `hosts.agree_on_model`.
+  std::optional<agreed_model> swarm_model{};       ///< `model` again, if it is an agreed one.
   summed_arrays sums{};                            ///< Of `sites`.
   std::vector<stage_summary> stages{};             ///< Of a split model: those in this process.
   std::shared_ptr<const search_outcome> search{};  ///< Null unless it was a shared search.
@@ -350,6 +352,10 @@ struct run_result {
   std::string generated{};  ///< `split.prompt` and what follows it.
   /// This host has given up because others, which it needs, have finished the run.
   bool finished_elsewhere = false;
+  /// The model of this host's nodes, where it is not `model`. Its figures are those of its round.
+  std::optional<agreed_model> host_model{};
+  /// The hosts were to agree on a model and have not, so `model` is only this host's own.
+  bool lacks_agreement = false;
 
   void warn(run_cause cause, std::string text) {
     warnings.push_back(attributed(causes, {cause}, std::move(text)));

@@ -123,10 +123,24 @@ void for_each_shard(const std::vector<parameter_block>& blocks, const tensor_sou
   if (shards.size() > 1) visit(how.stem + ".safetensors.index.json", index.dump(2) + '\n');
 }
 
+folder_model model_of_folder(const fs::path& folder) {
+  const auto has = [&folder](const char* name) {
+    std::error_code unknown;
+    return exists(folder / name, unknown);
+  };
+  folder_model found;
+  found.file = folder / (has(prefer_swarm_model_file) ? swarm_model_file : "model.safetensors");
+  found.signed_file = has(swarm_model_file) ? folder / swarm_model_file : found.file;
+  if (has(no_agreed_model_file)) {
+    found.warning =
+        "is only this host's own model, because the hosts have agreed on none; continue the run, "
+        "or use a copy of one host's folder everywhere";
+  }
+  return found;
+}
+
 fs::path main_model_file(const fs::path& folder) {
-  std::error_code unknown;
-  const bool agreed = exists(folder / prefer_swarm_model_file, unknown);
-  return folder / (agreed ? "swarm_model.safetensors" : "model.safetensors");
+  return model_of_folder(folder).file;
 }
 
 std::vector<fs::path> model_files_in(const fs::path& path) {

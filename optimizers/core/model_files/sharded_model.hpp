@@ -31,8 +31,22 @@ void for_each_shard(const std::vector<parameter_block>& blocks, const tensor_sou
                     std::map<std::string, std::string> metadata, const sharding& how,
                     const model_file_visitor& visit);
 
-/// A run folder with a file of this name stands for its swarm_model.safetensors.
+/// A host's own model, beside the agreed model.safetensors.
+inline constexpr const char* host_model_file = "host_model.safetensors";
+/// Marks a run folder whose model.safetensors is only its host's own, against the run's intent.
+inline constexpr const char* no_agreed_model_file = "no_agreed_model.txt";
+/// Up to release 0.5.0, this was the agreed model, and model.safetensors the host's own.
+inline constexpr const char* swarm_model_file = "swarm_model.safetensors";
+/// A folder of release 0.5.0 with a file of this name stands for its `swarm_model_file`.
 inline constexpr const char* prefer_swarm_model_file = "prefer_swarm_model.txt";
+
+/// What the names in a run folder of any release mean. The files need not exist.
+struct folder_model {
+  std::filesystem::path file;         ///< The model that the folder stands for.
+  std::filesystem::path signed_file;  ///< The one to compare with the hosts' result record.
+  std::string warning;                ///< For every use of the folder; mostly empty.
+};
+folder_model model_of_folder(const std::filesystem::path& folder);
 
 /// The model file that a folder stands for, if that is a single one. It need not exist.
 std::filesystem::path main_model_file(const std::filesystem::path& folder);
