@@ -14,6 +14,7 @@
 // What is learned from, and who has which part of it. Defaults are those of the swarm file.
 
 namespace starling::optimizers {
+struct mapped_variable;
 struct memory_column;
 struct typed_schema;
 }  // namespace starling::optimizers
@@ -123,6 +124,8 @@ struct csv {
   /// That of the model or checkpoint which the run continues; null: it is decided. It is no key.
   std::shared_ptr<const optimizers::typed_schema> schema{};
   std::size_t liars = 0;  ///< The sites whose false profiles the schema withstands. It is no key.
+  /// The mapping that a run folder has stored, instead of a file. It is no key.
+  std::shared_ptr<const std::vector<optimizers::mapped_variable>> stored_mapping{};
 };
 /// Two .npy files: inputs (n × features) and labels (n).
 struct npy {

@@ -96,6 +96,11 @@ struct checkpoint {
   messages::tensor fallback_model{};
   /// By member: what continues a large state, in a run that streams its checkpoints.
   std::map<std::size_t, std::shared_ptr<optimizers::state_file>> state_rests{};
+  /// What the run would leave if it ended here, and the round of that; empty before the first
+  /// evaluation. These three become the files of a checkpoint, and are not read back.
+  messages::tensor model{};
+  std::uint64_t model_round = 0;
+  std::vector<personal_result> personal{};
 
   [[nodiscard]] std::shared_ptr<optimizers::state_file> rest_of(std::size_t member) const {
     return state_rests.contains(member) ? state_rests.at(member) : nullptr;

@@ -137,6 +137,10 @@ struct plug_ins {
   /// Hashes of what gives the clients' parameters their meaning, by names such as "the frozen
   /// weights". Other hosts and a checkpoint must have the same under each name that they have.
   std::map<std::string, std::string> fingerprints{};
+  std::string start_path{};  ///< The saved model that the program has loaded itself, if any.
+  /// Of Python members: the arrays in their vector, as a JSON list of [name, shape]. The list is
+  /// empty if only Python can decode the vector.
+  std::string python_arrays{};
 };
 
 }  // namespace starling::actors

@@ -199,6 +199,8 @@ struct evaluation_options {
   float threshold = 0;      ///< Probability from which `positive` is predicted; 0: the likeliest.
   std::string positive{};   ///< A class's name; empty: the one called 1, true or yes.
   bool alone = false;       ///< Afterwards each node trains by itself, for comparison.
+  /// Rounds between the models that the run folder keeps; 0: only the final one.
+  std::uint64_t keep_every = 0;
   /// Without validation rows, half of the held-out examples judge the rounds. None: where Starling
   /// has held them out, and patience or a goal ends the run.
   std::optional<bool> validate{};
@@ -481,6 +483,7 @@ struct swarm_options {
   split_options split{};
   default_options defaults{};
   search_options search{};
+  std::string starting_model{};  ///< The hash of the model that the run must start from, if any.
   held_out_options held_out{};
 
   [[nodiscard]] bool needs_shared_search() const {

@@ -34,6 +34,7 @@ struct report_input {
   /// Draws the page of release 9fc7fca9, so that one which it has redrawn still verifies.
   bool has_earlier_layout = false;
   std::shared_ptr<const optimizers::table_summary> table{};  ///< Null unless one was learned.
+  std::string starting_model{};  ///< The hash of the model that the run began with, if any.
 };
 
 }  // namespace starling::deploy

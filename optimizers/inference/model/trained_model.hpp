@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,6 +16,9 @@
 #include "optimizers/inference/inputs/unit_factors.hpp"
 
 namespace starling::optimizers {
+
+/// By the name of a site, or "" for the run's only table: its mapping; null where it has none.
+using site_mappings = std::map<std::string, std::shared_ptr<const std::vector<mapped_variable>>>;
 
 /// A model that a run has left, ready to be asked.
 struct trained_model {
@@ -37,6 +41,7 @@ struct trained_model {
   starling::dataset::csv table_format{};
   std::string privacy{};         ///< What its file says of differential privacy; empty: nothing.
   std::size_t answer_width = 1;  ///< See `predictions::width`.
+  site_mappings mappings{};      ///< Of the tables that were read where the model was saved.
 };
 
 }  // namespace starling::optimizers
