@@ -4,7 +4,10 @@
 #include <chrono>
 #include <cmath>
 #include <functional>
+#include <mutex>
 #include <optional>
+#include <utility>
+#include <vector>
 
 #include <sys/resource.h>
 #include <caf/actor_system.hpp>
@@ -178,6 +181,28 @@ class system_of_run {
   std::optional<scoped_owner> guest_;
 };
 
+/// The monitor's calls to the other hosts. The actors of the connections run, and may wake the
+/// monitor, before the connections are complete. Its calls wait until then. Thread-safe.
+class host_calls {
+ public:
+  void post(std::function<void(host_connections&)> call) {
+    const std::scoped_lock lock(mutex_);
+    if (hosts_ != nullptr) return call(*hosts_);
+    waiting_.push_back(std::move(call));
+  }
+
+  void connect(host_connections& hosts) {
+    const std::scoped_lock lock(mutex_);
+    hosts_ = &hosts;
+    for (const auto& call : std::exchange(waiting_, {})) call(hosts);
+  }
+
+ private:
+  std::mutex mutex_;
+  host_connections* hosts_ = nullptr;
+  std::vector<std::function<void(host_connections&)>> waiting_;
+};
+
 /// What a run's actors refer to. On every way out they end first, and then the connections.
 struct running_actors {
   explicit running_actors(std::shared_ptr<wiring> wired) : wires(std::move(wired)) {}
@@ -197,6 +222,7 @@ struct running_actors {
 
   std::shared_ptr<wiring> wires;
   std::unique_ptr<host_connections> hosts;
+  host_calls calls;
   std::promise<void> spawned;
 };
 
@@ -246,12 +272,19 @@ void spawn_monitor(running_actors& run, const run_settings& settings,
   refusal_callback on_refusal;
   std::function<void(host_message)> to_hosts;
   if (settings.host) {
-    to_hosts = [&run](host_message message) { run.hosts->send(std::move(message)); };
+    to_hosts = [&run](host_message message) {
+      run.calls.post([message = std::move(message)](host_connections& hosts) mutable {
+        hosts.send(std::move(message));
+      });
+    };
     // An honest stage passes poison on, so its update proves nothing against its host.
-    if (!wires.shared->split)
-      on_refusal = [&run](const member_report& by) { run.hosts->refused(by); };
+    if (!wires.shared->split) {
+      on_refusal = [&run](const member_report& by) {
+        run.calls.post([by](host_connections& hosts) { hosts.refused(by); });
+      };
+    }
     on_round = [&run, told = settings.on_round](const round_report& r) {
-      run.hosts->closed(messages::round_number{r.round});
+      run.calls.post([round = r.round](host_connections& hosts) { hosts.closed({round}); });
       if (told) told(r);
     };
   }
@@ -295,6 +328,7 @@ stage_end run_actors(plan description, const run_settings& settings, const work_
     while (all_spawned.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready)
       owner.throw_if_failed();
     run.hosts = modules().connect_hosts({system, wires, supervisor}, settings);
+    run.calls.connect(*run.hosts);
     run.hosts->open();
   } else if (!simulated) {
     caf::anon_send(supervisor, start_swarm{});
