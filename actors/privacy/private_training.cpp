@@ -20,7 +20,7 @@ namespace starling::actors {
 namespace {
 
 /// A learner that answers with the unchanged model once its budget is spent. That uses no data,
-/// and lets the round close.
+/// and lets the round close. It claims no examples, so the round does not count for its site.
 class budgeted_learner final : public optimizers::wrapping_strategy<> {
  public:
   /// `charge` is asked before each round; empty: the inner learner withholds what is not covered.
@@ -40,7 +40,7 @@ class budgeted_learner final : public optimizers::wrapping_strategy<> {
   }
 
  private:
-  [[nodiscard]] optimizers::proposal unchanged() const { return {parameters(), parameters(), {1}}; }
+  [[nodiscard]] optimizers::proposal unchanged() const { return {parameters(), parameters(), {}}; }
 
   std::function<bool()> charge_;
   std::shared_ptr<const optimizers::private_steps> steps_;

@@ -154,14 +154,21 @@ void aggregator::end_pull(jury::verdict decided, effects& out) {
   auto spared = std::move(announced_->spared);
   if (spared.empty()) spared = jury_.spared(round_);  // the pull may be from a checkpoint
   announced_.reset();
+  std::vector<messages::round_number> trained_in(senders.size(), number_);
   for (const auto& update : round_.take()) {
-    if (std::ranges::binary_search(senders, update.sender)) continue;
-    refused_.push_back({update.sender, messages::refusal::late});
+    const auto at = std::ranges::lower_bound(senders, update.sender);
+    if (at == senders.end() || *at != update.sender) {
+      refused_.push_back({update.sender, messages::refusal::late});
+    } else if (update.samples.value == 0) {
+      trained_in[static_cast<std::size_t>(at - senders.begin())] = {};
+    }
   }
   conclude(std::move(decided), senders, out);
   auto& report = out.reports.back();
   if (report.what == member_report::kind::closed) report.missing = std::move(spared);
-  if (plan_->home) report.senders = std::move(senders);
+  if (!plan_->home) return;
+  report.senders = std::move(senders);
+  report.trained_in = std::move(trained_in);
 }
 
 }  // namespace starling::actors

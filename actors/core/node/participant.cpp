@@ -170,6 +170,8 @@ void participant::work(effects& out) {
   if (plan_->buckets) {
     unmasked_ = std::make_unique<local_update>(
         local_update{number_, strategy_->parameters(), {}, std::move(proposed.exact)});
+    if (plan_->home && !proposed.withheld)
+      masked_ = proposed.samples.value > 0 ? masked_update::trained : masked_update::untrained;
   }
   // Known from here on: whoever hears all members would look at one after the other.
   static_cast<void>(mine_.parameters.all_finite());
@@ -259,6 +261,7 @@ member_report participant::made_report(member_report::kind what) {
   r.refused = std::exchange(refused_, {});
   if (what != member_report::kind::closed) return r;
   r.worked = worked_ - std::exchange(reported_, worked_);
+  r.masked = std::exchange(masked_, masked_update::none);
   r.train_score = mine_.score.value();
   if (plan_->evaluated(number_) && plan_->judges(id_, number_)) judge_own(r);
   return r;

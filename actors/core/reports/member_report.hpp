@@ -51,6 +51,9 @@ struct process_totals {
   std::uint64_t worked = 0;
 };
 
+/// What a node on a host has given to a secure sum.
+enum class masked_update : std::uint8_t { none, trained, untrained };
+
 /// What a member tells the swarm's monitor when a round ends for it. Stays in the process.
 struct member_report {
   enum class kind : unsigned char {
@@ -100,6 +103,7 @@ struct member_report {
   /// Others had closed this round, but too few to vouch for its state; 0: no round is repeated.
   messages::round_number repeats_until{};
   bool is_fetched = false;  ///< The root has not computed this round, but taken it from the nodes.
+  masked_update masked = masked_update::none;   ///< With closed.
   std::shared_ptr<const search_step> search{};  ///< A shared search takes no snapshots.
 
   static auto saved_fields(auto& self) {

@@ -19,6 +19,7 @@ constexpr std::size_t flooded_hosts_max = 32;  // passing on costs the square of
 constexpr std::size_t key_prefix_digits = 8;
 constexpr auto usage_period = std::chrono::milliseconds(250);
 constexpr const char* earlier_defaults_note = "earlier defaults of hosts";
+constexpr const char* rested_note = "rested rounds of ";
 
 /// Nobody without this host's secret key can test a guess of the data against it.
 std::string data_mark_of(const plan& run) {
@@ -74,6 +75,9 @@ host_table::host_table(std::shared_ptr<const plan> shared)
 
 void host_table::load(const std::map<std::string, std::string>& notes) {
   removed_.load(notes);
+  if (const auto own = notes.find(rested_note + plan_->options.hosts.list[here_].name);
+      own != notes.end())
+    rested_.insert(round_set::from_text(own->second));
   for (std::size_t i = 0; i < size(); ++i) {
     const auto found = notes.find("rounds of " + plan_->options.hosts.list[i].name);
     std::uint64_t rounds = 0;
@@ -114,6 +118,8 @@ void host_table::save_into(std::map<std::string, std::string>& notes) const {
   notes["nonce"] = nonce_;
   if (plan_->presence->has_earlier_defaults) notes[earlier_defaults_note] = "";
   removed_.save_into(notes);
+  if (const auto rested = rested_.without(trained_); !rested.empty())
+    notes[rested_note + plan_->options.hosts.list[here_].name] = rested.to_text();
   for (std::size_t i = 0; i < size(); ++i) {
     notes["rounds of " + plan_->options.hosts.list[i].name] =
         std::to_string(entries_[i].rounds) + ' ' + std::to_string(entries_[i].last_round);
@@ -139,6 +145,10 @@ void host_table::count_senders(const member_report& report) {
   // The hosts that start together have compared their nonces by then.
   if (report.round.value > 1) established_ = true;
   if (std::exchange(owes_hello_, false)) introduce(std::nullopt);
+  if (report.masked != masked_update::none) {
+    auto& rounds = report.masked == masked_update::trained ? trained_ : rested_;
+    rounds.insert(report.round.value, report.round.value);
+  }
   if (!report.failure.empty()) return;
   count_usage_of(report);
   const auto nodes = plan_->graph->nodes();
@@ -231,7 +241,22 @@ void host_table::count_usage(std::vector<site_record>& sites, std::uint64_t roun
     sites[i].rounds = plan_->graph->aggregators() > 0 && plan_->home->root() == here_
                           ? usage_.rounds_of(i).count(rounds)
                           : usage_.count(i, reports, rounds);
+    if (const auto& report = entries_[i].report)
+      sites[i].rounds = std::min(sites[i].rounds, rounds - std::min(rounds, report->number / 2));
   }
+}
+
+bool host_table::has_budget_ended(std::uint64_t rounds) const {
+  if (!plan_->privacy) return false;
+  if (plan_->privacy->ends_early() && rounds >= plan_->privacy->last_round()) return true;
+  bool is_any_spent = false;
+  for (std::size_t i = 0; i < size(); ++i) {
+    const auto& report = entries_[i].report;
+    if (!report || weight(i) == 0) continue;
+    if (!has_spent_budget(*report)) return false;
+    is_any_spent = true;
+  }
+  return is_any_spent;
 }
 
 void host_table::count_round(std::size_t host, std::uint64_t round) {
@@ -500,7 +525,8 @@ agreement_message host_table::own_report(const run_result& result) const {
                    static_cast<std::uint8_t>(result.stopped_by),
                    protections_of(*plan_)};
   if (plan_->privacy) add_privacy(plan_->privacy->summary(), report);
-  if (plan_->privacy && plan_->privacy->refusal()) report.number = 1;
+  report.number = 2 * rested_.without(trained_).count(result.rounds);
+  if (plan_->privacy && plan_->privacy->refusal()) ++report.number;
   report.used = usage_.all();
   report.used_of_removed = removed_.all();
   report.counts_use = true;

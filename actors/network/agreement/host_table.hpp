@@ -16,6 +16,12 @@
 
 namespace starling::actors {
 
+/// A report's `number` is twice the rounds in which its host has rested behind masks, plus 1 if its
+/// privacy budget is spent.
+inline bool has_spent_budget(const agreement_message& report) {
+  return report.number % 2 == 1;
+}
+
 /// What this host knows of all hosts, itself included, and the messages that keep them informed.
 class host_table {
  public:
@@ -51,6 +57,8 @@ class host_table {
   /// Replaces the counts of `sites` by those that the reports show, unless the model is split.
   void count_usage(std::vector<site_record>& sites, std::uint64_t rounds) const;
   [[nodiscard]] bool counts_usage() const { return !plan_->split && plan_->presence->may_heal; }
+  /// Whether privacy budgets have ended the training of a run that has closed so many rounds.
+  [[nodiscard]] bool has_budget_ended(std::uint64_t rounds) const;
   /// Whether the run began with other data here than this process has.
   [[nodiscard]] bool has_other_data() const { return has_other_data_; }
   [[nodiscard]] const removed_sites& removed() const { return removed_; }
@@ -106,6 +114,10 @@ class host_table {
   bool established_ = false;
   std::vector<host_message> outbox_;
   usage_tally usage_;
+  /// Masks hide from others whether an update is trained. The rounds in which some node here has
+  /// sent an untrained one, and a trained one.
+  round_set rested_;
+  round_set trained_;
   removed_sites removed_;
   messages::time_point share_usage_at_{};
   std::string data_mark_;

@@ -12,7 +12,7 @@ proposal streamed_learner::propose(messages::round_number round) {
   told_ = inner_->parameters();
   return {.parameters = told_,
           .base = joint_,
-          .samples = o_.samples,
+          .samples = rested_ ? messages::sample_count{} : o_.samples,
           .score = score_,
           .withheld = failed_ && !overlaps};
 }
@@ -23,6 +23,7 @@ void streamed_learner::work_ahead() {
   proposal done = inner_->propose(round);
   score_ = done.score;
   failed_ = done.withheld;
+  rested_ = !done.withheld && done.samples.value == 0;
   if (o_.asks_for_samples && !failed_) o_.samples = done.samples;
   go_on_from(*inner_, std::move(done.parameters), round);
 }

@@ -38,6 +38,7 @@ class streamed_learner final : public wrapping_strategy<> {
   messages::round_number owed_;  ///< Whose work is not done yet; 0: none's.
   double score_ = 0;
   bool failed_ = false;  ///< The last work was withheld.
+  bool rested_ = false;  ///< It used no example.
 };
 
 }  // namespace starling::optimizers
