@@ -59,8 +59,8 @@ agreed_start exchange_start(const swarm_options& options, host_flags host, actor
     actors::choose_best(run->options, {});
   const actors::endpoint_place place{run, host_settings_for(host, *run, on_news)};
   auto terms = place.options();
-  if (auto rule = actors::quorum_of(*run); rule.needs_majority())
-    terms.majority = std::move(rule.majorities.front());
+  if (actors::quorum_of(*run).needs_majority())
+    terms.majority = actors::majority_of_hosts(run->options);
   auto ending = run_start_exchange(place, std::move(terms), std::move(own), interrupt);
   if (!ending.error.empty())
     throw attributed_error<std::runtime_error>({run_cause::hosts_missing}, ending.error);

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/core/identity/host_defaults.hpp"
+#include "actors/core/plan/quorum.hpp"
 
 namespace starling::actors {
 namespace {
@@ -85,17 +86,14 @@ std::vector<node_id> state_holders(const plan& run, node_id self) {
 
 bool is_needed_by_others(const plan& run) {
   const auto& hosts = run.options.hosts;
-  std::size_t listed = 0;
-  std::size_t others = 0;
+  member_set others(hosts.list.size());
   std::size_t sites = 0;
   for (std::size_t i = 0; i < hosts.list.size(); ++i) {
-    if (hosts.list[i].is_seat()) continue;
-    ++listed;
-    if (i == run.home->here() || run.presence->gone(i)) continue;
-    ++others;
-    if (hosts.list[i].is_site()) ++sites;
+    others[i] = i != run.home->here() && !run.presence->gone(i);
+    if (others[i] && hosts.list[i].is_site()) ++sites;
   }
-  return sites < hosts.minimum || (needs_majority(run) && 2 * others <= listed);
+  return sites < hosts.minimum ||
+         (needs_majority(run) && !majority_of_hosts(run.options).is_met(others));
 }
 
 }  // namespace starling::actors

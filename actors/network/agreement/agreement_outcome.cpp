@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/identity/host_defaults.hpp"
+#include "actors/core/plan/quorum.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 
 namespace starling::actors {
@@ -11,6 +12,18 @@ namespace {
 
 void append_listed(std::string& list, const std::string& item) {
   list.append(list.empty() ? "" : ", ").append(item);
+}
+
+/// Asynchronous rounds wait for nobody, so small differences are normal. A site with more nodes is
+/// in more rounds.
+bool lags_behind(const plan& run, const std::vector<site_record>& sites, std::size_t site) {
+  if (run.options.rounds.mode != round_mode::asynchronous) return false;
+  const auto& hosts = run.options.hosts.list;
+  for (std::size_t i = 0; i < sites.size(); ++i) {
+    if (hosts[i].nodes <= hosts[site].nodes && 4 * sites[site].rounds < 3 * sites[i].rounds)
+      return true;
+  }
+  return false;
 }
 
 void warn_of_sites(const plan& run, const signed_result& agreed, run_result& result) {
@@ -24,7 +37,8 @@ void warn_of_sites(const plan& run, const signed_result& agreed, run_result& res
   for (std::size_t i = 0; i < sites.size(); ++i) {
     const auto& host = run.options.hosts.list[i];
     const bool missed_most = rounds.sample >= 1 ? 2 * sites[i].rounds < most : sites[i].rounds == 0;
-    const bool missed = sites[i].rounds < most && (needs_all || missed_most);
+    const bool missed =
+        sites[i].rounds < most && (needs_all || missed_most || lags_behind(run, sites, i));
     if (!host.is_site() || (sites[i].state != "absent" && !missed)) continue;
     append_listed(fewer, host.name + " (" + std::to_string(sites[i].rounds) + " of " +
                              std::to_string(agreed.record.rounds) + " rounds" +
@@ -108,9 +122,11 @@ std::string lack_of_support(const plan& run, const host_table& hosts, const agre
     auto& side = agrees ? agreeing : said ? dissenting : silent;
     side += hosts.weight(i);
   }
-  const auto against = dissenting + silent;
   const auto liars = run.liars_tolerated({rounds.max});
-  const bool leads = agreeing > against || (agreeing == against && first_agrees.value_or(true));
+  const weighted_quorum sides{
+      .weights = {agreeing, dissenting + silent},
+      .tie = first_agrees.value_or(true) ? tie_rule::passes : tie_rule::fails};
+  const bool leads = sides.is_met({true, false});
   if (leads && (liars == 0 || dissenting <= liars)) return {};
   return "too few hosts have confirmed the model of this host; missing: " + others +
          (is_any_slow ? "; a connected host has not answered in time: on slow links, remove "
@@ -144,7 +160,7 @@ void add_record(const plan& run, const host_table& hosts, const agreed_record& r
   std::string rested;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     const auto& report = hosts[i].report;
-    if (report && report->number == 1) append_listed(rested, run.options.hosts.list[i].name);
+    if (report && has_spent_budget(*report)) append_listed(rested, run.options.hosts.list[i].name);
   }
   if (!rested.empty())
     result.warn(run_cause::privacy_warning,

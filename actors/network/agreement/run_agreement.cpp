@@ -6,6 +6,7 @@
 #include "actors/core/identity/host_defaults.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/jury/defence.hpp"
+#include "actors/core/plan/quorum.hpp"
 #include "actors/core/reports/search_run.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/agreement_outcome.hpp"
@@ -153,14 +154,16 @@ std::vector<host_statement> run_agreement::candidates() const {
 
 /// Whether half of the nodes that are there, and more than may lie, have reported.
 bool run_agreement::has_majority() const {
-  std::size_t there = 0;
-  std::size_t reported = 0;
+  weighted_quorum there{.weights = std::vector<std::size_t>(hosts_.size()),
+                        .tie = tie_rule::passes};
+  member_set reported(hosts_.size());
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
-    if (hosts_[i].report) reported += hosts_.weight(i);
-    if (hosts_[i].report || i == here_ || hosts_.is_reachable(i)) there += hosts_.weight(i);
+    reported[i] = hosts_[i].report.has_value();
+    if (reported[i] || i == here_ || hosts_.is_reachable(i)) there.weights[i] = hosts_.weight(i);
   }
-  return reported == there ||
-         (2 * reported >= there && reported > plan_->liars_tolerated({plan_->options.rounds.max}));
+  const auto weight = there.weight_of(reported);
+  return weight == there.total() ||
+         (there.is_met(reported) && weight > plan_->liars_tolerated({plan_->options.rounds.max}));
 }
 
 std::optional<stop_reason> run_agreement::decided_elsewhere() const {
@@ -363,6 +366,8 @@ void run_agreement::choose(time_point now) {
     record_.sites =
         merged_sites(*plan_, hosts_.statements(&host_table::entry::report), record_.rounds);
     hosts_.count_usage(record_.sites, record_.rounds);
+    if (!stopped_early(record_) && hosts_.has_budget_ended(record_.rounds))
+      record_.stopped_by = static_cast<std::uint8_t>(stop_reason::privacy_budget);
   }
   record_.protections = own.protections;
   for (std::size_t i = 0; i < hosts_.size(); ++i) {

@@ -70,16 +70,13 @@ void call_endpoint::end(call_ending how) {
 }
 
 bool call_endpoint::has_quorum_without(const std::vector<std::size_t>& absent) const {
-  if (options_.majority) {
-    host_set present(hosts().list.size(), true);
-    for (const auto host : absent) present[host] = false;
-    return options_.majority->is_met(present);
-  }
-  double all = 0;
-  for (const auto& host : hosts().list) all += host.is_seat() ? 0 : static_cast<double>(host.nodes);
-  double present = all;
-  for (const auto host : absent) present -= static_cast<double>(hosts().list[host].nodes);
-  return present >= options_.quorum * all - 1e-9;
+  host_set present(hosts().list.size(), true);
+  for (const auto host : absent) present[host] = false;
+  if (options_.majority) return options_.majority->is_met(present);
+  weighted_quorum nodes{.share = options_.quorum};
+  nodes.weights.reserve(present.size());
+  for (const auto& host : hosts().list) nodes.weights.push_back(host.is_seat() ? 0 : host.nodes);
+  return nodes.is_met(present);
 }
 
 messages::duration call_endpoint::wait_for_majority() const {

@@ -68,7 +68,7 @@ struct endpoint_options {
   std::uint64_t session = 1;  ///< Random.
   stream_limits limits{};
   /// In place of `quorum`. Fewer hosts then wait for `hosts.return_within` more.
-  std::optional<host_majority> majority{};
+  std::optional<weighted_quorum> majority{};
 };
 
 /// One host's call streams with all others. A derived class says what their messages mean.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/plan/quorum.hpp"
+
 namespace starling::actors {
 
 root_election::root_election(options how, messages::time_point now)
@@ -15,6 +17,10 @@ root_election::root_election(options how, messages::time_point now)
 
 bool root_election::is_candidate(std::size_t host) const {
   return std::ranges::count(how_.candidates, host) > 0;
+}
+
+std::size_t root_election::majority() const {
+  return weighted_quorum{.unlisted = how_.voters.size()}.needed();
 }
 
 template <class Test>

@@ -82,7 +82,7 @@ class root_election {
 
  private:
   root_status& self() { return hosts_.at(how_.here); }
-  [[nodiscard]] std::size_t majority() const { return how_.voters.size() / 2 + 1; }
+  [[nodiscard]] std::size_t majority() const;
   template <class Test>
   [[nodiscard]] std::size_t count_voters(Test test) const;
   void recover(messages::time_point now);

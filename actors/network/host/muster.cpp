@@ -110,7 +110,11 @@ attendance_options attendance_of(const muster_options& muster, const plan& share
   o.nodes_min = shared.root_elsewhere() ? 0 : updates_needed(shared);
   o.rule = quorum_of(shared);
   if (shared.lists) o.list = shared.lists->latest().number;
-  if (shared.votes()) o.voters_min = (shared.roster().voters() + shared.voting_liars()) / 2 + 1;
+  if (shared.votes()) {
+    o.voters_min =
+        weighted_quorum{.unlisted = shared.roster().voters(), .byzantine = shared.voting_liars()}
+            .needed();
+  }
   o.waits = shared.options.rounds.mode != round_mode::asynchronous;
   o.back_within = hosts.silence_max / (o.rule.needs_majority() ? 10 : 2);
   o.return_within = hosts.return_within;
@@ -153,11 +157,12 @@ muster::effects muster::heard(std::size_t host, const host_status& what, time_po
     out.tell.emplace_back(host, status(from));
   }
 
-  const bool is_running = what.phase == host_phase::running;
+  // A guest has no weight, and may have stayed behind from a run that the others have finished.
+  const bool is_running = what.phase == host_phase::running && !is_seat(host);
   if (state_ == state::gathering && is_running && what.without_you) begin(true, out);
   // A host that has begun has met the rule for all. The others may just be about to connect.
   if (state_ == state::gathering && options_.rule.needs_majority() && !options_.leaf &&
-      (is_running || what.phase == host_phase::finished)) {
+      (is_running || (what.phase == host_phase::finished && !is_seat(host)))) {
     deadline_ = std::min(deadline_.value(), now + options_.follows_within);
     follows_late_ = what.without_you;
   }
@@ -263,16 +268,13 @@ bool muster::enough() const {
   }
   if (sites < options_.sites_min) return false;
   if (options_.rule.needs_majority()) return options_.rule.is_met(ready);
-  std::size_t here = options_.nodes[options_.here];
-  std::size_t all = here;
-  std::size_t rejected = 0;
+  weighted_quorum nodes{.weights = options_.nodes, .share = options_.quorum};
+  host_set rejected(peers_.size());
   for (std::size_t i = 0; i < peers_.size(); ++i) {
-    if (!options_.speaks_with[i] || is_seat(i)) continue;
-    all += options_.nodes[i];
-    if (rejected_.contains(i)) rejected += options_.nodes[i];
-    if (peers_[i].connected && peers_[i].phase) here += options_.nodes[i];
+    if (i != options_.here && (!options_.speaks_with[i] || is_seat(i))) nodes.weights[i] = 0;
+    rejected[i] = rejected_.contains(i);
   }
-  return is_start_quorum(here, rejected, all, options_.quorum);
+  return nodes.is_met_without(ready, rejected);
 }
 
 std::optional<time_point> muster::next_deadline() const {

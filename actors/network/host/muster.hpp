@@ -64,7 +64,7 @@ class muster {
 
   effects connected(std::size_t host, messages::time_point now);
   effects lost(std::size_t host, messages::time_point now);
-  /// Notes that a host has other settings; see `is_start_quorum`.
+  /// Notes that a host has other settings; see `weighted_quorum::is_met_without`.
   void reject(std::size_t host) { rejected_.insert(host); }
   effects heard(std::size_t host, const messages::host_status& what, messages::time_point now);
   /// A round has closed here. In a tree that may be before all have met, since nodes work when the

@@ -154,7 +154,7 @@ bool attendance::may_change_list() const {
   const auto& all = options_.rule.majorities;
   // A host that is new in the latest list can have no other.
   return std::ranges::all_of(all, [&](const host_majority& one) {
-    return one.weight_of(stored) + (&one == &all.back() ? one.newcomers : 0) >= one.needed;
+    return one.weight_of(stored) + (&one == &all.back() ? one.newcomers : 0) >= one.needed();
   });
 }
 
@@ -431,23 +431,20 @@ bool attendance::enough(bool hopeful) const {
     if (counts(i) || peers_[i].left) updates += options_.nodes[i];
   }
   if (updates < options_.nodes_min) return false;
-  std::size_t all = 0;
-  std::size_t there = 0;
-  std::optional<bool> first;  // whether the first that has not left is there
+  weighted_quorum remaining{.weights = std::vector<std::size_t>(peers_.size()),
+                            .tie = tie_rule::first_member};
+  host_set there(peers_.size());
   for (std::size_t i = 0; i < peers_.size(); ++i) {
+    there[i] = counts(i);
     if (i != options_.here && (!options_.speaks_with[i] || is_seat(i))) continue;
-    if (options_.voters_min > 0 && is_seat(i)) continue;                    // a guest has no vote
-    const auto weight = options_.has_backup_roots ? 1 : options_.nodes[i];  // as in the election
-    if (weight == 0 || peers_[i].left || (peers_[i].stopped && !hopeful)) continue;
-    all += weight;
-    if (!first) first = counts(i);
-    if (counts(i)) there += weight;
+    if (options_.voters_min > 0 && is_seat(i)) continue;  // a guest has no vote
+    if (peers_[i].left || (peers_[i].stopped && !hopeful)) continue;
+    remaining.weights[i] = options_.has_backup_roots ? 1 : options_.nodes[i];  // as in the election
   }
-  if (options_.voters_min > 0) return there >= options_.voters_min;
-  if (2 * there > all || (2 * there == all && first.value_or(true))) return true;
+  if (options_.voters_min > 0) return remaining.weight_of(there) >= options_.voters_min;
   // A quorum that half of the nodes can reach says that parts may go on by themselves.
-  const auto needed = options_.quorum * static_cast<double>(all);
-  return options_.quorum <= 0.5 && static_cast<double>(there) >= needed - 1e-9;
+  if (options_.quorum <= 0.5) remaining.share = options_.quorum;
+  return remaining.is_met(there);
 }
 
 std::vector<std::uint32_t> attendance::missing_hosts() const {

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cstdlib>
 #include <map>
+#include <optional>
 #include <set>
+#include <utility>
 
 #include "actors/core/identity/host_defaults.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
@@ -15,30 +17,24 @@ namespace {
 
 using messages::node_id;
 
-/// Where nodes vote, it is their Byzantine quorum.
+/// The majority of `list`, by the numbers that its hosts have in the running list.
 host_majority majority_of(const swarm_options& running, const std::vector<listed_host>& list,
-                          const std::set<std::pair<std::string, std::string>>& earlier = {}) {
-  const bool votes = running.coordination.mode == coordination_mode::vote;
+                          const std::set<std::pair<std::string, std::string>>& earlier) {
+  std::vector<std::optional<std::size_t>> nodes;
+  nodes.reserve(list.size());
+  for (const auto& host : list)
+    nodes.push_back(host.is_seat() ? std::nullopt : std::optional<std::size_t>(host.nodes));
+  host_majority majority{majority_of_hosts(running, nodes)};
   const auto own = listed_hosts(running.hosts.list);
-  host_majority majority{.weights = std::vector<std::size_t>(own.size())};
+  const auto weights = std::exchange(majority.weights, std::vector<std::size_t>(own.size()));
   std::map<std::pair<std::string_view, std::string_view>, std::size_t> numbers;
   for (std::size_t i = 0; i < own.size(); ++i) numbers[{own[i].name, own[i].peer}] = i;
-  std::size_t total = 0;
-  for (const auto& host : list) {
-    if (host.is_seat()) continue;
-    const std::size_t weight = votes ? host.nodes : 1;
-    const auto found = numbers.find({host.name, host.peer});
-    if (found != numbers.end()) {
-      majority.weights[found->second] += weight;
-    } else if (!earlier.contains({host.name, host.peer})) {
-      majority.newcomers += weight;
-    }
-    total += weight;
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    const auto found = numbers.find({list[i].name, list[i].peer});
+    (found != numbers.end() ? majority.weights[found->second] : majority.unlisted) += weights[i];
+    if (found == numbers.end() && !earlier.contains({list[i].name, list[i].peer}))
+      majority.newcomers += weights[i];
   }
-  const auto liars =
-      votes ? running.coordination.byzantine.value_or((std::max<std::size_t>(total, 1) - 1) / 3)
-            : 0;
-  majority.needed = (total + liars) / 2 + 1;
   return majority;
 }
 
@@ -108,12 +104,6 @@ void add_peer_needs(const plan& run, host_quorum& quorum) {
 
 }  // namespace
 
-std::size_t host_majority::weight_of(const host_set& hosts) const {
-  std::size_t sum = 0;
-  for (std::size_t i = 0; i < weights.size(); ++i) sum += hosts[i] ? weights[i] : 0;
-  return sum;
-}
-
 host_set host_quorum::with_leaves(host_set hosts) const {
   for (std::size_t i = 0; i < seen_through.size(); ++i) hosts[i] = hosts[seen_through[i]];
   return hosts;
@@ -150,7 +140,7 @@ host_quorum quorum_of(const plan& run) {
         gateway == hosts.list.end() ? i : static_cast<std::size_t>(gateway - hosts.list.begin()));
   }
   if (run.program || run.split) return quorum;
-  if (needs_majority(run)) quorum.majorities = {majority_of(run.options, listed_hosts(hosts.list))};
+  if (needs_majority(run)) quorum.majorities.push_back({majority_of_hosts(run.options)});
   if (!run.agreement) return quorum;
   if (run.graph->aggregators() > 0) {
     add_tree_needs(run, quorum);

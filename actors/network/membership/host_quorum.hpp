@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <vector>
+#include "actors/core/plan/quorum.hpp"
 #include "actors/core/plan/swarm_options.hpp"
 
 namespace starling::actors {
@@ -14,16 +15,11 @@ struct host_lists;
 struct plan;
 
 /// By number in the running list: whether a host counts.
-using host_set = std::vector<bool>;
+using host_set = member_set;
 
 /// A majority of one list of hosts, in terms of the running list. Guests have no weight.
-struct host_majority {
-  std::vector<std::size_t> weights{};
-  std::size_t needed = 0;
+struct host_majority : weighted_quorum {
   std::size_t newcomers = 0;  ///< The weight of its hosts that no earlier list has.
-
-  [[nodiscard]] std::size_t weight_of(const host_set& hosts) const;
-  [[nodiscard]] bool is_met(const host_set& hosts) const { return weight_of(hosts) >= needed; }
 };
 
 /// Whether a set of hosts is enough to start, to resume and to continue a run.

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "actors/core/plan/quorum.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
-#include "actors/network/membership/majority.hpp"
 #include "transports/ip/datagram_port_driver.hpp"
 
 namespace starling::actors {
@@ -252,15 +252,14 @@ void membership_actor::introduce() {
 void membership_actor::judge() {
   const auto& hosts = shared_->options.hosts;
   if (hosts.keep_majority) {
-    auto seen = core_->list().reachable(roster_);
-    const auto probed = seen.size();
-    for (std::uint32_t i = 0; i < roster_.size(); ++i) {
-      if (is_connected_through_nat(i) && std::ranges::count(seen, messages::node_id{i}) == 0)
-        seen.push_back({i});
+    member_set probed(roster_.size());
+    for (const auto host : core_->list().reachable(roster_)) {
+      if (host.value < probed.size()) probed[host.value] = true;
     }
-    std::sort(seen.begin(), seen.end());
-    shared_->presence->hold((core_->cut_off() && seen.size() == probed) ||
-                            !may_lead(roster_.size(), seen));
+    auto seen = probed;
+    for (std::size_t i = 0; i < seen.size(); ++i) seen[i] = seen[i] || is_connected_through_nat(i);
+    const auto majority = weighted_quorum::of_equals(seen.size(), tie_rule::first_member);
+    shared_->presence->hold((core_->cut_off() && seen == probed) || !majority.is_met(seen));
   }
   auto& counters = *shared_->between_hosts;
   std::array<std::uint64_t, standing_names.size()> members{};

@@ -62,9 +62,4 @@ double start_quorum(const swarm_options& options) {
                    1 - absent / static_cast<double>(std::max<std::size_t>(options.nodes, 1))});
 }
 
-bool is_start_quorum(std::size_t ready, std::size_t rejected, std::size_t all, double quorum) {
-  if (2 * ready > all) all -= rejected;
-  return static_cast<double>(ready) >= quorum * static_cast<double>(all) - 1e-9;
-}
-
 }  // namespace starling::actors

@@ -33,10 +33,4 @@ std::string binding_differences(const setting_map& own, std::string_view their_l
 /// The share of the nodes that may begin. With backup roots, the root itself may stay away.
 [[nodiscard]] double start_quorum(const swarm_options& options);
 
-/// Whether `ready` of `all` nodes may begin. The `rejected` nodes, whose hosts have other settings,
-/// are left out of the quorum if the ready ones are a majority, so two groups cannot both gain by
-/// it.
-[[nodiscard]] bool is_start_quorum(std::size_t ready, std::size_t rejected, std::size_t all,
-                                   double quorum);
-
 }  // namespace starling::actors

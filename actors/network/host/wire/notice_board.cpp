@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "actors/network/host/wire/admission.hpp"
+#include "actors/core/plan/quorum.hpp"
 #include "messages/security/octets.hpp"
 #include "messages/security/signed_statement.hpp"
 
@@ -117,21 +117,21 @@ bool notice_board::has_quorum_with(const std::set<std::size_t>& connected) const
   if (missing().empty()) return true;
   if (terms_.nodes.empty() || known_.all.size() < std::max<std::size_t>(1, terms_.sites_min))
     return false;
+  const auto hosts = terms_.nodes.size();
+  member_set there(hosts);
+  for (const auto& one : known_.all) there[one.host] = true;
   if (!terms_.majority_of.empty()) {
-    const auto is_silent = [this](std::size_t host) {
-      return terms_.majority_of[host] && !terms_.speaks[host];
-    };
-    const auto there = std::ssize(known_.all) + std::ranges::count_if(connected, is_silent);
-    return 2 * there > std::ranges::count(terms_.majority_of, true);
+    for (const auto host : connected) there[host] = there[host] || !terms_.speaks[host];
+    return weighted_quorum{.weights = {terms_.majority_of.begin(), terms_.majority_of.end()}}
+        .is_met(there);
   }
-  std::size_t all = 0;
-  std::size_t heard = 0;
-  for (std::size_t i = 0; i < terms_.nodes.size(); ++i)
-    all += terms_.speaks[i] ? terms_.nodes[i] : 0;
-  for (const auto& one : known_.all) heard += terms_.nodes[one.host];
-  std::size_t rejected = 0;
-  for (const auto host : missing()) rejected += rejected_.contains(host) ? terms_.nodes[host] : 0;
-  return is_start_quorum(heard, rejected, all, terms_.quorum);
+  weighted_quorum speakers{.weights = terms_.nodes, .share = terms_.quorum};
+  member_set rejected(hosts);
+  for (std::size_t i = 0; i < hosts; ++i) {
+    if (!terms_.speaks[i]) speakers.weights[i] = 0;
+    rejected[i] = rejected_.contains(i);
+  }
+  return speakers.is_met_without(there, rejected);
 }
 
 }  // namespace starling::actors

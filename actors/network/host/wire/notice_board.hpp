@@ -53,7 +53,7 @@ class notice_board {
   };
   /// Takes what one host knows. What others have settled on, with a quorum, replaces all.
   outcome hear(messages::notices said);
-  /// Notes that a host has other settings; see `is_start_quorum`.
+  /// Notes that a host has other settings; see `weighted_quorum::is_met_without`.
   void reject(std::size_t host) { rejected_.insert(host); }
   /// `quorum` applies from now on.
   void drop_majority() { terms_.majority_of.clear(); }

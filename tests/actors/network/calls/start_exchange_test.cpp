@@ -134,7 +134,7 @@ TEST_CASE("without a quorum the start exchange fails and names who is missing") 
 
 TEST_CASE("a majority begins without the rest, and fewer wait for it") {
   starting_hosts hosts;
-  hosts.options.majority = {{1, 1, 1}, 2};
+  hosts.options.majority = starling::actors::weighted_quorum::of_equals(3);
   hosts.options.hosts.return_within = std::chrono::minutes(10);
   hosts.begin(0, "of a");
   hosts.pass(std::chrono::minutes(5));

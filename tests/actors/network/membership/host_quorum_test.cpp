@@ -139,8 +139,8 @@ TEST_CASE("voters need the Byzantine quorum of a list, and guests have no weight
   auto options = swarm_of_letters("abcdefgh");
   options.hosts.list.back().peer = "invited by a";
   const actors::host_lists lists{"", {{1, actors::listed_hosts(options.hosts.list)}}};
-  CHECK(actors::majorities_of(options, lists, 1).at(0).needed == 4);
+  CHECK(actors::majorities_of(options, lists, 1).at(0).needed() == 4);
   CHECK(actors::majorities_of(options, lists, 1).at(0).weights.back() == 0);
   options.coordination.mode = coordination_mode::vote;
-  CHECK(actors::majorities_of(options, lists, 1).at(0).needed == 5);
+  CHECK(actors::majorities_of(options, lists, 1).at(0).needed() == 5);
 }

@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "actors/network/membership/majority.hpp"
+#include "actors/core/plan/quorum.hpp"
 #include "deploy/experiments/bench/membership/simulated_swarm.hpp"
 
 using namespace std::chrono_literals;
@@ -56,8 +56,12 @@ auto apart(std::size_t first_of_second) {
 
 bool leads(const simulated_swarm& s, std::size_t who) {
   const auto roster = s.roster();
+  actors::member_set seen(s.size());
+  for (const auto member : s.member(who).list().reachable(roster)) {
+    if (member.value < seen.size()) seen[member.value] = true;
+  }
   return !s.member(who).cut_off() &&
-         actors::may_lead(s.size(), s.member(who).list().reachable(roster));
+         actors::weighted_quorum::of_equals(s.size(), actors::tie_rule::first_member).is_met(seen);
 }
 
 }  // namespace

@@ -22,11 +22,3 @@ TEST_CASE("admission: a host says the words that release 0.5.0 asks for") {
   CHECK(actors::announced_settings({{"swarm.nodes", "3"}}) ==
         "swarm.nodes: 3\nhealing 1: yes\nprotocol 4: yes\n");
 }
-
-TEST_CASE("admission: only a majority begins without the hosts that have other settings") {
-  CHECK(starling::actors::is_start_quorum(2, 1, 3, 1));
-  CHECK_FALSE(starling::actors::is_start_quorum(2, 0, 3, 1));
-  CHECK_FALSE(starling::actors::is_start_quorum(2, 2, 4, 1));
-  CHECK_FALSE(starling::actors::is_start_quorum(3, 1, 5, 1));
-  CHECK(starling::actors::is_start_quorum(3, 1, 5, 0.75));
-}
