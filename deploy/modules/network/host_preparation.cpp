@@ -38,6 +38,28 @@ actors::host_settings settings_for_plan(run_state& state) {
   return **mine;
 }
 
+/// A private run cannot find out whether the hosts' files are one copy. To divide a host's own
+/// rows would waste most of them, and to use all of a copy would spend each row at every host.
+void require_stated_sharing(const swarm_options& o, const actors::plug_ins& own) {
+  const auto is_partition = [](const std::string& key) {
+    return key.starts_with("data.partition");
+  };
+  // A program that gives its privacy as a struct gives its partition to `train`.
+  const auto is_privacy = [](const std::string& name) { return name.empty() || name == "privacy"; };
+  const bool is_stated = !std::holds_alternative<partition::iid>(o.partition) ||
+                         std::ranges::any_of(o.defaults.stated_keys, is_partition) ||
+                         std::ranges::any_of(o.defaults.stated_sections, is_privacy);
+  const auto has_nodes = [](const host_options& host) { return host.nodes > 0; };
+  if (is_stated || own.data || own.resumed || o.defaults.set != default_set::current ||
+      std::ranges::count_if(o.hosts.list, has_nodes) < 2)
+    return;
+  throw invalid_swarm(
+      "data.path",
+      "a private run cannot compare the hosts' data, so the swarm file must say whose they are "
+      "(accepted: {host} in data.path, or data in each entry of hosts.list, where each host has "
+      "its own rows; data.partition.kind: iid, where all have one copy to divide)");
+}
+
 /// Meets the other hosts, and then prepares the run. One of its functions is called, once.
 class host_meeting {
  public:
@@ -173,6 +195,7 @@ void prepare_host(run_state& state, swarm_options to_run, actors::plug_ins own) 
   if (actors::assumes_one_copy(o, own)) {
     // Whether two tables are equal depends on a single row, and no budget would be charged for it.
     if (!o.privacy.enabled()) return meet().on_shared_data();
+    require_stated_sharing(o, own);
     wishes.tell(run_news::kind::remark,
                 "a private run does not compare the hosts' data: this host takes its data for a "
                 "shared copy, and trains on its nodes' share; for a table at each host, put {host} "
