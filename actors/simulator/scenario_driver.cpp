@@ -141,7 +141,7 @@ void end_host_fault(simulated_hosts& hosts, const host_fault& fault) {
   }
   if (fault.is_polite()) {
     hosts.wake(fault.host);  // or it could not end
-    hosts.run_until([&] { return !hosts.running(fault.host); }, std::chrono::seconds(2));
+    hosts.run_until([&] { return !hosts.running(fault.host); }, std::chrono::seconds(3));
   }
   if (fault.what == host_fault::kind::move) hosts.machine(fault.host).has_moved = true;
   if (hosts.process(fault.host).has_succeeded()) return;  // another start would be another run

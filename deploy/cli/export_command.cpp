@@ -13,6 +13,7 @@
 #include "deploy/cli/identity/agreed_result.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/networks/pretrained/transformers_export.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
 #include "optimizers/registry.hpp"
@@ -86,6 +87,8 @@ int write_joined(const export_arguments& a) try {
   std::vector<std::filesystem::path> paths{a.model};
   paths.insert(paths.end(), a.parts.begin(), a.parts.end());
   const optimizers::stored_model stored(paths);
+  if (const auto warning = optimizers::model_of_folder(a.model).warning; !warning.empty())
+    print_warnings({a.model + ": " + warning});
   if (stored.metadata().contains("embedder_hash"))
     return refuse(a.model + ": it needs the embedder beside it; copy its run folder");
   if (const auto why = actors::output_directory().claim(a.output); !why.empty())

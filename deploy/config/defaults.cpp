@@ -61,11 +61,12 @@ bool has_rounds_between_hosts(const swarm_options& o, swarm_use use) {
   return !o.hosts.list.empty() && !o.program.enabled() && !o.split.enabled() && use.has_rounds;
 }
 
-/// Agreeing shows each host's models and figures to all, which privacy and secure sums hide.
-bool may_agree_on_model(const swarm_options& o, swarm_use use) {
-  return has_rounds_between_hosts(o, use) && !is_search(o, use) &&
-         keys_set(o, "strategy.personal").empty() && !o.privacy.enabled() &&
-         !o.secure_aggregation.enabled;
+/// A shared search has one point without the key. Release 0.5.0 withheld it from further runs.
+bool has_models_between_hosts(const swarm_options& o, swarm_use use) {
+  if (!has_rounds_between_hosts(o, use) || o.has_shared_search()) return false;
+  return o.defaults.set == default_set::current ||
+         (!is_search(o, use) && keys_set(o, "strategy.personal").empty() && !o.privacy.enabled() &&
+          !o.secure_aggregation.enabled);
 }
 
 bool hosts_agree_on_model(const swarm_options& o, swarm_use use) {
@@ -222,9 +223,8 @@ constexpr std::array default_rows{
     always({"strategy.kind", "cma_es", is_shared_without_optimizer,
             "In a shared search, if no key of `strategy` is set"}),
     always({"rounds.max", "1000000000", has_budget, "With `objective.evaluations`"}),
-    default_row{"hosts.agree_on_model", "true", may_agree_on_model,
-                "Between hosts, except in a search, or with personal layers, privacy or secure "
-                "aggregation"},
+    default_row{"hosts.agree_on_model", "true", has_models_between_hosts,
+                "Between hosts; a shared search has one point anyway"},
     retired("hosts.prefer_swarm_model", hosts_agree_on_model),
     default_row{"hosts.return_within", "24h", has_rounds_between_hosts, "Between hosts"},
     default_row{"hosts.continue_with", "majority", has_rounds_between_hosts, "Between hosts"},

@@ -24,6 +24,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/retired_keys.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/agreed_figures.hpp"
 #include "deploy/library/divergence.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/extension/start_inputs.hpp"
@@ -37,7 +38,6 @@
 #include "deploy/library/stored_reader.hpp"
 #include "deploy/report/diagnosis/agent_warnings.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
-#include "deploy/report/members/record_json.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/types/content_hash.hpp"
@@ -438,9 +438,11 @@ void whole_run::complete(run_result outcome, bool external) {
     result.model_hash = hash.hex();
   }
   if (auto& agreed = result.swarm_model; part_ && agreed) {
-    agreed->parameters = part_->whole_of(agreed->parameters);
+    agreed->parameters = result.model;
     if (!result.agreed) agreed->hash = result.model_hash;
   }
+  if (auto& own = result.host_model; part_ && own)
+    own->parameters = part_->whole_of(own->parameters);
   if (result.privacy) record_privacy(*result.privacy, input_);
   if (auto text = clipping_warning(result); !text.empty())
     result.warn(run_cause::sums_clipped, std::move(text));
@@ -457,6 +459,7 @@ void whole_run::complete(run_result outcome, bool external) {
   if (found.found() && !result.warnings.empty())
     found.advice.insert(found.advice.begin(), "first check the warning below");
   result.diagnosis = input_.diagnosis = to_string(found);
+  take_pooled_figures(result);  // a diagnosis compares with guessing on this host's rows
   emit_ending(result, !found.found()       ? run_cause::unspecified
                       : found.has_diverged ? run_cause::diverged
                                            : run_cause::learned_nothing);
@@ -470,23 +473,14 @@ void whole_run::add_files_beside_model() {
     auto bytes = wishes_.model_file(result);
     if (!bytes.empty()) input_.beside_model["model.safetensors"] = std::move(bytes);
   }
-  if (wishes_.report && wishes_.model_file && result.swarm_model) {
-    auto of_swarm = result;
-    of_swarm.model = result.swarm_model->parameters;
-    of_swarm.model_hash = result.swarm_model->hash;
-    auto bytes = wishes_.model_file(of_swarm);
-    if (!bytes.empty()) input_.beside_model[swarm_model_file] = std::move(bytes);
+  if (wishes_.report && wishes_.model_file && result.host_model) {
+    auto of_host = result;
+    of_host.model = result.host_model->parameters;
+    of_host.model_hash = result.host_model->hash;
+    auto bytes = wishes_.model_file(of_host);
+    if (!bytes.empty()) input_.beside_model[optimizers::host_model_file] = std::move(bytes);
   }
-  const bool hosts_agree = options_.hosts.agree_on_model && !options_.hosts.list.empty() &&
-                           !ready_.run.program && !options_.split.enabled();
-  if (const auto& agreed = result.swarm_model;
-      hosts_agree && agreed && !agreed->parameters.empty() && agreed->hash != result.model_hash) {
-    input_.beside_model[optimizers::prefer_swarm_model_file] =
-        "This folder stands for swarm_model.safetensors.\n";
-    if (wishes_.report)
-      tell(run_news::kind::remark, "commands that are given the run folder use the swarm's model");
-  } else if (wishes_.report && hosts_agree && !agreed && !result.model_scope.empty() &&
-             result.stopped_by != stop_reason::interrupted) {
+  if (wishes_.report && result.lacks_agreement) {
     tell(run_news::kind::remark,
          "the hosts have agreed on no model, so the run folder has only this host's");
   }

@@ -84,6 +84,15 @@ std::vector<std::uint32_t> numbers_of(const std::vector<messages::node_id>& node
   return numbers;
 }
 
+object figures_of_model(const agreed_model& model) {
+  auto out = object::dict();
+  out.set("hash", model.hash);
+  out.set("loss", model.loss);
+  out.set("accuracy", model.accuracy);
+  out.set("hosts", model.hosts);
+  return out;
+}
+
 }  // namespace
 
 object object_of(const optimizers::variable_value& value) {
@@ -152,14 +161,10 @@ object dict_of(const run_result& r) {
   if (r.agreed)
     out.set("result_record",
             object::import("json").attribute("loads")(deploy::record_json(*r.agreed)));
-  if (r.swarm_model) {
-    auto agreed = object::dict();
-    agreed.set("hash", r.swarm_model->hash);
-    agreed.set("loss", r.swarm_model->loss);
-    agreed.set("accuracy", r.swarm_model->accuracy);
-    agreed.set("hosts", r.swarm_model->hosts);
-    out.set("swarm_model", agreed);
-    out.set("swarm_parameters", view_of(r.swarm_model->parameters));
+  if (r.swarm_model) out.set("swarm_model", figures_of_model(*r.swarm_model));
+  if (r.host_model) {
+    out.set("host_model", figures_of_model(*r.host_model));
+    out.set("host_parameters", view_of(r.host_model->parameters));
   }
   out.set("model", view_of(r.model));
   return out;

@@ -7,7 +7,6 @@
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/report/audit_lines.hpp"
 #include "deploy/report/html_report.hpp"
-#include "deploy/report/members/record_json.hpp"
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/rounds_csv.hpp"
 #include "deploy/report/run_json.hpp"
@@ -46,10 +45,14 @@ std::string model_file(const report_input& input, const messages::tensor& model,
 
 void visit_model(const report_input& input, const run_file_visitor& visit) {
   const auto& result = input.result;
+  auto notes = input.inputs;
+  // A host knows only the range of its own rows, which its own model's file then has.
+  if (result.host_model) {
+    for (const char* own : {"input_min", "input_max"}) notes.erase(own);
+  }
   if (result.model.bytes().size() <= optimizers::single_file_bytes_max || input.layout.empty())
     return visit("model.safetensors",
-                 model_file(input, result.model, result.model_hash, input.inputs));
-  auto notes = input.inputs;
+                 model_file(input, result.model, result.model_hash, std::move(notes)));
   notes.insert({{"format", "starling"}, {"name", result.name}, {"model_hash", result.model_hash}});
   const auto read = [&](const optimizers::parameter_block& block, std::span<float> into) {
     std::ranges::copy(result.model.values().subspan(block.offset, into.size()), into.begin());
@@ -93,14 +96,13 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
       !input.beside_model.contains("model.safetensors")) {
     visit_model(input, visit);
   }
-  if (const auto& agreed = input.result.swarm_model;
-      agreed && !agreed->parameters.empty() && !input.beside_model.contains(swarm_model_file)) {
-    auto notes = input.inputs;
-    // A host knows only the range of its own rows, and all are to write the same file.
-    if (!input.result.host.empty()) {
-      for (const char* own : {"input_min", "input_max"}) notes.erase(own);
-    }
-    visit(swarm_model_file, model_file(input, agreed->parameters, agreed->hash, std::move(notes)));
+  if (const auto& own = input.result.host_model;
+      own && !own->parameters.empty() && !is_point(input.result) &&
+      !input.beside_model.contains(optimizers::host_model_file))
+    visit(optimizers::host_model_file, model_file(input, own->parameters, own->hash, input.inputs));
+  if (input.result.lacks_agreement) {
+    visit(optimizers::no_agreed_model_file,
+          "The hosts have agreed on no model. This folder has only this host's own.\n");
   }
   for (const auto& one : input.result.personal) {
     const auto name = "personal-" + std::to_string(one.node) + ".safetensors";
@@ -135,6 +137,10 @@ write_result write_encoded_run_directory(
   }
   std::string problem;  // the first; a file that has no room may leave some for the next
   fs::remove(directory / compared_runs_file, error);
+  // A run that continues writes into the folder of its stop, where these would mislead.
+  for (const char* name : {optimizers::host_model_file, optimizers::no_agreed_model_file,
+                           optimizers::swarm_model_file, optimizers::prefer_swarm_model_file})
+    fs::remove(directory / name, error);
   for_each_run_file(input, [&](const std::string& name, std::string_view content) {
     actors::remove_abandoned_parts(directory / name);
     const auto done = encode ? write_whole(directory / name, encode(name, content))

@@ -158,6 +158,11 @@ ordered summary_json(const run_result& result, std::string_view diagnosis) {
                           {"accuracy", json_number<ordered>(agreed->accuracy)},
                           {"hosts", agreed->hosts}};
   }
+  if (const auto& own = result.host_model) {
+    out["host_model"] = {{"hash", printable(own->hash)},
+                         {"loss", json_number<ordered>(own->loss)},
+                         {"accuracy", json_number<ordered>(own->accuracy)}};
+  }
   if (!result.trace_hash.empty()) out["trace_hash"] = printable(result.trace_hash);
   if (result.model.precision() == messages::precision::float64) {
     const auto point = result.model.doubles();
@@ -411,6 +416,13 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
     model.read("loss", out.swarm_model->loss);
     model.read("accuracy", out.swarm_model->accuracy);
     model.read("hosts", out.swarm_model->hosts);
+  }
+  if (const json* own = in.find("host_model")) {
+    object_reader model(*own, "host_model.", complaint);
+    auto& into = out.host_model.emplace();
+    model.read("hash", into.hash);
+    model.read("loss", into.loss);
+    model.read("accuracy", into.accuracy);
   }
   if (diagnosis != nullptr) in.read("diagnosis", *diagnosis);
   read_peers(in, "refused_by_peer", out.refused_by_peer);

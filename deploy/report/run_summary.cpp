@@ -188,7 +188,8 @@ std::string hash_lines(const run_result& result, bool particles) {
   }
   if (const auto& agreed = result.swarm_model) {
     out += summary_line("swarm", swarm_model_text(*agreed));
-    out += summary_line("swarm hash", printable(agreed->hash));
+    if (agreed->hash != result.model_hash)
+      out += summary_line("swarm hash", printable(agreed->hash));
   }
   if (!result.trace_hash.empty()) out += summary_line("trace hash", printable(result.trace_hash));
   return out;

@@ -28,7 +28,7 @@ std::string hashes(const report_input& input) {
     out += std::string("<span>") + (found ? "Best point" : "Model") + ", BLAKE2b-256 <code>" +
            escaped(printable(r.model_hash)) + "</code></span>";
   }
-  if (r.swarm_model) {
+  if (r.swarm_model && r.swarm_model->hash != r.model_hash) {
     out +=
         "<span>Swarm's model <code>" + escaped(printable(r.swarm_model->hash)) + "</code></span>";
   }

@@ -81,12 +81,15 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
                                                        std::string& name) {
   std::error_code error;
   const bool folder = std::filesystem::is_directory(path, error);
-  const auto file_name = folder ? main_model_file(path) : path;
+  const auto found = folder ? model_of_folder(path) : folder_model{path, path, {}};
+  const auto& file_name = found.file;
   name = file_name.string();
   if (const auto first = model_files_in(path).front(); first != file_name) {
     name = first.string();
     try {
-      return stored_model({path}).read_all();
+      auto whole = stored_model({path}).read_all();
+      if (!found.warning.empty()) whole.warnings.push_back(name + ": " + found.warning);
+      return whole;
     } catch (const std::runtime_error& why) {
       return failure{std::string(why.what())};
     }
@@ -115,8 +118,8 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   }
   if (file->metadata.contains("parts"))
     return failure{name + ": it is one part of a model; name a folder with all of them"};
-  if (const auto agreed = path / "swarm_model.safetensors";
-      folder && agreed != file_name && std::filesystem::exists(agreed, error)) {
+  if (!found.warning.empty()) file->warnings.push_back(found.warning);
+  if (const auto& agreed = found.signed_file; agreed != file_name) {
     const auto other = read_model_file(agreed, name);
     name = file_name.string();
     if (!other || other->parameters != file->parameters)

@@ -410,9 +410,6 @@ void reject_operation(rejection_rows& rows) {
   exclude(rows, backups,
           {{"privacy.unit: member", [](facts f) { return f.options.privacy.protects_members(); }}},
           "the privacy ledger stays on the root's host");
-  exclude(rows,
-          {"hosts.agree_on_model", [](facts f) -> bool { return f.options.hosts.agree_on_model; }},
-          {particles, personal}, "the nodes do not train one model");
   rows.push_back({{"objective.start", [](facts f) { return !f.options.start_point.empty(); }},
                   {"objective.kind: none", [](facts f) { return f.task_known() && !f.searches; }},
                   "nothing is searched for",

@@ -23,10 +23,11 @@ bool is_plausible(const agreed_record& record, std::size_t hosts) {
     return is_hash(site.model_hash) &&
            (site.state == "finished" || site.state == "absent" || site.state == "older release");
   };
+  const auto ending = static_cast<stop_reason>(record.stopped_by);
   return record.sites.size() == hosts && std::ranges::all_of(record.sites, is_site) &&
          is_hash(record.model_hash) && messages::is_lowercase_hex(record.run_id, 32) &&
          record.protections.size() <= text_bytes_max && record.best_round <= record.rounds &&
-         is_success(static_cast<stop_reason>(record.stopped_by));
+         (is_success(ending) || ending == stop_reason::interrupted);
 }
 
 std::vector<std::uint8_t> encoded_bytes(const auto& message) {
@@ -58,7 +59,7 @@ std::optional<agreement_message> decode_agreement(std::span<const std::uint8_t> 
                                                   std::size_t hosts) {
   const messages::codec_limits limits{messages::posting_max, model_chunk_bytes};
   auto message = messages::decode<agreement_message>(std::as_bytes(bytes), limits);
-  if (!message || message->what > agreement_message::usage ||
+  if (!message || message->what > agreement_message::stopping ||
       message->bytes.size() > model_chunk_bytes || !messages::is_lowercase_hex(message->nonce, 32))
     return std::nullopt;
   const double epsilon = message->record.epsilon.value();

@@ -5,15 +5,31 @@
 
 namespace starling::actors {
 
-bool has_one_model(const plan& run) {
+bool keeps_personal_layers(const swarm_options& options) {
   const auto keeps_layers = [](const auto& how) {
     if constexpr (requires { how.work.personal; }) return !how.work.personal.empty();
     if constexpr (requires { how.personal; }) return !how.personal.empty();
     return false;
   };
+  return std::visit(keeps_layers, options.strategy);
+}
+
+bool has_one_model(const plan& run) {
   if (run.search) return true;
   return (run.graph->aggregators() > 0 || run.graph->kind() == "mesh") && !run.best_wins() &&
-         !run.split && !std::visit(keeps_layers, run.options.strategy);
+         !run.split && !keeps_personal_layers(run.options);
+}
+
+bool combines_node_models(const plan& run) {
+  // Member privacy needs a tree, and shared noise needs masks.
+  return !has_one_model(run) && !run.best_wins() && run.graph->aggregators() == 0 &&
+         !run.options.secure_aggregation.enabled;
+}
+
+bool pools_final_figures(const plan& run) {
+  const auto& o = run.options;
+  return !o.privacy.hides_test_set() && !o.secure_aggregation.enabled && !run.best_wins() &&
+         !keeps_personal_layers(o);
 }
 
 bool may_stop_early(const round_options& rounds) {

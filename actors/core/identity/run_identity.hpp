@@ -10,6 +10,17 @@ namespace starling::actors {
 /// nodes keep personal layers or search for points.
 bool has_one_model(const plan& run);
 
+/// Whether `strategy.personal` names any layers.
+bool keeps_personal_layers(const swarm_options& options);
+
+/// Whether hosts that agree on a model send each other those of their nodes. Where all nodes get
+/// one aggregate, which alone may hold all the noise, the hosts only compare its hash.
+bool combines_node_models(const plan& run);
+
+/// Whether hosts that agree on a model tell each other their figures of it, and their counts of
+/// held-out examples. With personal layers, no site uses that model as it is.
+bool pools_final_figures(const plan& run);
+
 /// Whether a goal or `rounds.patience` may end the run.
 bool may_stop_early(const round_options& rounds);
 

@@ -48,7 +48,7 @@ bool ends_with_silent_peer(const plan& run, const rule_in_force& rule, std::size
 std::string swarm_model_warning(const plan& run) {
   const auto& hosts = run.options.hosts;
   const messages::round_number last{run.options.rounds.max};
-  if (hosts.list.empty() || !hosts.agree_on_model || has_one_model(run)) return {};
+  if (hosts.list.empty() || !hosts.agree_on_model || !combines_node_models(run)) return {};
   const auto nodes = nodes_of_sites(run.options);
   const auto f = run.live.rules->at(last)->byzantine(nodes);
   if (run.liars_tolerated(last) == 0 || nodes > 2 * f) return {};

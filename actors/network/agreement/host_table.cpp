@@ -288,6 +288,7 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
     plan_->counters->run_id = std::make_shared<const std::string>(run_id());
   if (event.what != host_event::kind::message) {
     from.connected = event.what == host_event::kind::connected;
+    from.is_stopping = false;
     if (from.connected) {  // it may be a new process; if not, it repeats what it has said
       from.withdrawn = from.stopped = from.overdue = false;
       from.report.reset();
@@ -300,6 +301,12 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
   }
   auto message = decode_agreement(event.bytes, size());
   if (!message || event.host == here_) return std::nullopt;
+  const bool has_result =
+      message->what == agreement_message::report || message->what == agreement_message::signature;
+  const bool is_of_stop =
+      static_cast<stop_reason>(message->record.stopped_by) == stop_reason::interrupted;
+  // What others agree on as they stop does not end the run here.
+  if (has_result && is_of_stop && !entries_[here_].is_stopping) return std::nullopt;
   const auto nonce_before = nonce_;
   if (std::pair(!message->established, message->nonce) < std::pair(!established_, nonce_) &&
       !plan_->options.hosts.list[event.host].is_seat()) {
@@ -379,7 +386,11 @@ void host_table::note(std::size_t host, const agreement_message& message) {
       if (!from.report) from.overdue = false;
       from.report = message;
       break;
+    case agreement_message::stopping:
+      from.is_stopping = true;
+      return;
     case agreement_message::withdrawal:
+      from.is_stopping = false;
       // A host that expects to be back is treated like one that has crashed.
       from.stopped = message.returns && host != here_;
       if (from.stopped) return;

@@ -42,6 +42,7 @@ class host_table {
     std::optional<agreement_message> figures{};
     std::uint64_t chunks = 0;                            ///< Its latest progress.
     std::optional<agreement_message> short_signature{};  ///< Until this host has the same record.
+    bool is_stopping = false;  ///< It has announced its stop, and has not left yet.
     std::string data_mark{};  ///< The first `agreement_message::own_data` of this run.
   };
 

@@ -129,7 +129,7 @@ void model_transfer::take_chunk(download& into, const agreement_message& chunk,
   into.bytes.insert(into.bytes.end(), chunk.bytes.begin(), chunk.bytes.end());
   into.asked = into.bytes.size() == into.size;
   if (!into.asked) return;
-  const bool is_point = plan_->search && into.size == plan_->dimension * sizeof(double);
+  const bool is_point = plan_->best_wins() && into.size == plan_->dimension * sizeof(double);
   auto model = is_point
                    ? messages::tensor::uninitialised(plan_->dimension, messages::precision::float64)
                    : messages::tensor::uninitialised(into.size / sizeof(float));

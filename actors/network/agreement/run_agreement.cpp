@@ -204,11 +204,13 @@ void run_agreement::finish(const run_result& own, bool behind, time_point now) {
   own_.rounds = own.rounds;
   own_.best_round = own.best_round;
   own_.model = own.model;
+  own_.loss = own.loss;
   const auto hash = plan_->split ? own.model_hash : models_.hold(own.model);
   if (!behind || !one_model_) own_.model_hash = hash;
   if (behind) offer_ = {};  // its models are of an earlier round
   due_ = now + plan_->options.hosts.finish_within;
   phase_ = phase::reporting;
+  if (announce_stop(now)) return;
   if (!own_.succeeded()) return withdraw();
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
     const bool may_return = plan_->home->speaks_with(i) && !plan_->options.hosts.list[i].is_seat();
@@ -238,7 +240,7 @@ void run_agreement::withdraw() {
 /// result. From its checkpoint it can finish the run with them.
 bool run_agreement::signs_after_restart() const {
   const auto& options = plan_->options;
-  if (phase_ != phase::reporting || root_ != here_ || !needs_majority(*plan_) ||
+  if (phase_ != phase::reporting || is_stopping() || root_ != here_ || !needs_majority(*plan_) ||
       !options.checkpoint.automatic || !plan_->presence->will_return())
     return false;
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
@@ -260,7 +262,7 @@ void run_agreement::abort() {
 bool run_agreement::await_decision(time_point now) {
   const bool decided =
       follows_root() ? hosts_[*root_].report.has_value() : root_ == here_ || has_majority();
-  const bool depends_on_others = !decided && aims_at_one_model();
+  const bool depends_on_others = !decided && aims_at_one_model() && !is_stopping();
   bool will_end = false;
   for (std::size_t i = 0; i < hosts_.size() && depends_on_others; ++i) {
     if (hosts_[i].report || hosts_[i].overdue || !hosts_.is_reachable(i)) continue;
@@ -284,7 +286,7 @@ bool run_agreement::await_hosts(bool (*has_spoken)(const run_agreement&, const h
     due_ = now + plan_->options.hosts.finish_within;
   bool waits = false;
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
-    if (has_spoken(*this, hosts_[i]) || !hosts_.is_awaited(i)) continue;
+    if (has_spoken(*this, hosts_[i]) || !hosts_.is_awaited(i) || goes_on(i)) continue;
     if (now >= due_) hosts_.give_up_on(i);
     waits = now < due_;
   }
@@ -295,6 +297,7 @@ void run_agreement::step(time_point now) {
   models_.wake(now);
   find_root();
   hosts_.share_usage(now);
+  await_stops(now);
   // Hosts that are too few wait for the others here as they would in a round.
   if (phase_ == phase::reporting && is_held()) due_ = now + plan_->options.hosts.finish_within;
   if (phase_ == phase::training) watch_others(now);
@@ -306,6 +309,7 @@ void run_agreement::step(time_point now) {
     auto report = hosts_.own_report(own_);
     report.record.model_hash = own_.model_hash;
     if (agrees_on_model(*plan_)) report.bytes = encode_offer(offer_);
+    if (plan_->objective && !one_model_) report.loss = own_.loss;
     hosts_.send(std::move(report));
     reported_ = true;
     if (follows_root())
@@ -331,12 +335,12 @@ void run_agreement::step(time_point now) {
 
 std::optional<time_point> run_agreement::next_deadline() const {
   if (done() || phase_ == phase::evaluating) return std::nullopt;
-  return messages::earlier(phase_ == phase::fetching ? models_.next_deadline() : due_,
-                           hosts_.next_deadline());
+  const auto due = phase_ == phase::fetching ? models_.next_deadline() : due_;
+  return messages::earlier(messages::earlier(due, stop_ends_at_), hosts_.next_deadline());
 }
 
 bool run_agreement::is_held() const {
-  return !aborted_ && needs_majority(*plan_) && plan_->presence->held();
+  return !aborted_ && !is_stopping() && needs_majority(*plan_) && plan_->presence->held();
 }
 
 void run_agreement::choose(time_point now) {
@@ -375,7 +379,7 @@ void run_agreement::choose(time_point now) {
   }
   if (!one_model_) {
     record_.model_hash.clear();
-    if (aims_at_one_model()) fetch_bundles(now);
+    if (aims_at_one_model()) fetch_swarm_model(now);
     return;
   }
   if (!record_.model_hash.empty()) return fetch(record_.model_hash, now);
@@ -425,6 +429,8 @@ std::string run_agreement::objection_to(const messages::tensor& model) const {
 
 void run_agreement::sign(time_point now) {
   if (combines_nodes_ && attempt_ == 0 && !combine_bundles()) return withdraw();
+  if (plan_->best_wins() && !one_model_ && attempt_ == 0 && aims_at_one_model())
+    choose_best_point();
   if (one_model_ && record_.model_hash.empty()) {
     const auto all = weighted_for_model(*plan_, candidates());
     const auto liars = liars_among(*plan_, all);
@@ -444,7 +450,7 @@ void run_agreement::sign(time_point now) {
     return withdraw();
   }
   if (takes_unvouched_model()) failure_ = objection_to(model);
-  if (!failure_.empty()) return withdraw();
+  if (!failure_.empty() || (is_stopping() && model.empty())) return withdraw();
   // Leaves sign after their root, so these have ended with an earlier process of it.
   std::size_t ended_otherwise = 0;
   for (const auto& one : hosts_.statements(&host_table::entry::signature)) {
@@ -479,6 +485,7 @@ void run_agreement::review_signatures(time_point now) {
   if (alike || attempt_ > 1 || root_ == here_ || follows_root()) {
     const bool has_model = one_model_ || !record_.model_hash.empty();
     if (has_model && !root_) failure_ = lack_of_support(*plan_, hosts_, record_);
+    if (is_stopping() && !failure_.empty()) return withdraw();
     const bool pools = agrees_on_model(*plan_) && failure_.empty() && !record_.model_hash.empty();
     phase_ = pools ? phase::evaluating : phase::done;
     return;
@@ -491,19 +498,14 @@ void run_agreement::review_signatures(time_point now) {
 }
 
 void run_agreement::complete(run_result& result) const {
-  const bool agreed = own_.succeeded() && failure_.empty();
+  const bool has_signed_stop = is_stopping() && hosts_[here_].signature;
+  const bool agreed = (own_.succeeded() || has_signed_stop) && failure_.empty();
   if (own_.stopped_by == stop_reason::interrupted) result.stopped_by = own_.stopped_by;
-  if (!failure_.empty()) {
+  if (!failure_.empty() && !is_stopping()) {
     result.stopped_by = stop_reason::no_agreement;
     result.detail = failure_;
   }
-  if (agreed && one_model_) {
-    result.model = models_.find(record_.model_hash);
-    result.stopped_by = static_cast<stop_reason>(record_.stopped_by);
-    result.rounds = record_.rounds;
-    result.best_round = record_.best_round;
-    std::erase_if(result.per_round, [&](const auto& one) { return one.round > result.rounds; });
-  }
+  if (agreed && (one_model_ || !record_.model_hash.empty())) take_agreed_model(result);
   add_record(*plan_, hosts_, record_, result);
   if (agreed && takes_unvouched_model()) {
     result.warn(run_cause::weak_defence,
@@ -517,6 +519,8 @@ void run_agreement::complete(run_result& result) const {
                                              "to begin anew, delete the checkpoints of all hosts");
   }
   if (agreed && agrees_on_model(*plan_)) add_swarm_model(result);
+  result.lacks_agreement = agrees_on_model(*plan_) && !result.swarm_model &&
+                           !result.model.empty() && hosts_.size() > 1 && root_ != here_;
   if (root_candidates_.empty() ||
       (plan_->home->root() == root_candidates_.front() && !(term_ && term_->from)))
     return;

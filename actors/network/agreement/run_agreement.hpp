@@ -64,6 +64,7 @@ class run_agreement final : public result_agreement {
   enum class phase : unsigned char {
     training,
     overtaken,
+    stopping,
     reporting,
     fetching,
     signing,
@@ -96,15 +97,27 @@ class run_agreement final : public result_agreement {
   [[nodiscard]] std::vector<std::string> hosts_without_key() const;
   [[nodiscard]] bool aims_at_one_model() const;
   [[nodiscard]] std::uint64_t model_bytes() const;
+  void fetch_swarm_model(messages::time_point now);
   void fetch_bundles(messages::time_point now);
   std::deque<std::size_t> reachable_neighbours();
   void tell_progress(messages::time_point now);
   void hear_progress(const agreement_message& message, messages::time_point now);
   /// Sets the record's model. False: too few models are here.
   bool combine_bundles();
+  void choose_best_point();
   [[nodiscard]] bool owes_figures(std::size_t host) const;
   void await_figures(messages::time_point now);
+  void take_agreed_model(run_result& result) const;
   void add_swarm_model(run_result& result) const;
+  void add_pooled_figures(agreed_model& agreed, run_result& result) const;
+
+  // Hosts that are stopped together: run_agreement_stop.cpp.
+  /// False: no others can be agreed with, so this host is to leave at once.
+  bool announce_stop(messages::time_point now);
+  void await_stops(messages::time_point now);
+  [[nodiscard]] bool is_stopping() const { return stop_ends_at_.has_value(); }
+  /// Whether a host is left out, because this one stops and that one does not.
+  [[nodiscard]] bool goes_on(std::size_t host) const;
 
   std::shared_ptr<const plan> plan_;
   std::size_t here_;
@@ -115,7 +128,7 @@ class run_agreement final : public result_agreement {
   model_transfer models_;
   phase phase_ = phase::training;
   std::optional<messages::time_point> due_;
-  run_result own_;  ///< Only its ending, model and hash.
+  run_result own_;  ///< Only its ending, model, hash and loss.
   agreed_record record_;
   std::uint64_t attempt_ = 0;
   std::string failure_;
@@ -133,6 +146,8 @@ class run_agreement final : public result_agreement {
   std::vector<bool> is_neighbour_;    ///< By host.
   bool combines_nodes_ = false;
   messages::time_point progress_told_{};
+  agreed_model best_point_;                           ///< Of islands: its hash and value.
+  std::optional<messages::time_point> stop_ends_at_;  ///< When a stopping host leaves at last.
 };
 
 }  // namespace starling::actors

@@ -7,7 +7,7 @@
 namespace starling::actors {
 
 bool run_agreement::change_term(std::shared_ptr<const root_term> term) {
-  if (phase_ > phase::reporting) return false;
+  if (phase_ > phase::reporting || is_stopping()) return false;
   term_ = std::move(term);
   find_root();
   if (!term_ || !term_->from) return true;
@@ -42,7 +42,8 @@ void run_agreement::find_root() {
 
 /// With backup roots, waits until `ready`, however long a takeover needs.
 bool run_agreement::await_root(bool ready) {
-  if (root_candidates_.empty() || phase_ != phase::reporting || ready) return false;
+  if (root_candidates_.empty() || phase_ != phase::reporting || ready || is_stopping())
+    return false;
   due_.reset();
   if (!aborted_) return true;
   failure_ = "no root has confirmed the result with a majority of the hosts";

@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 #include <sstream>
 
 #include "actors/core/identity/host_defaults.hpp"
+#include "actors/core/identity/run_identity.hpp"
 #include "actors/core/jury/defence.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/node_models.hpp"
@@ -56,6 +58,49 @@ std::uint64_t run_agreement::model_bytes() const {
   return claimed.empty() ? 0 : claimed[claimed.size() / 2];
 }
 
+void run_agreement::fetch_swarm_model(time_point now) {
+  if (combines_node_models(*plan_)) return fetch_bundles(now);
+  const auto all = candidates();
+  if (plan_->best_wins()) {
+    for (const auto& one : all) fetch(one.record->model_hash, now);
+    return;
+  }
+  // All nodes have got one aggregate: the root's, or the one that they have voted for.
+  const auto& of_root = hosts_[plan_->home->root()].report;
+  if (plan_->graph->aggregators() > 0 && of_root && !of_root->record.model_hash.empty()) {
+    record_.model_hash = of_root->record.model_hash;
+    record_.best_round = std::min(of_root->record.best_round, record_.rounds);
+  } else if (const auto backed = backed_record(all, liars_among(*plan_, all), false)) {
+    record_.model_hash = backed->model_hash;
+  }
+  if (!record_.model_hash.empty()) fetch(record_.model_hash, now);
+}
+
+/// With `aggregation.verify.best`, another host's claim counts only if it holds here.
+void run_agreement::choose_best_point() {
+  std::vector<std::pair<double, std::string>> claims;
+  for (const auto& one : candidates()) {
+    const auto& report = hosts_[one.host].report;
+    if (report && wants_swarm_model(one.host) && std::isfinite(report->loss.value()))
+      claims.emplace_back(report->loss.value(), one.record->model_hash);
+  }
+  std::ranges::sort(claims);
+  for (const auto& [value, hash] : claims) {
+    const auto point = models_.find(hash);
+    if (point.empty() || point.precision() != messages::precision::float64 ||
+        !plan_->objective->space().contains(point.doubles()))
+      continue;
+    const bool is_known = hash == own_.model_hash && value == own_.loss;
+    const bool holds =
+        is_known || !plan_->options.aggregation.verify.best ||
+        plan_->objective->evaluate(point.doubles()) <= value + 1e-9 * std::abs(value);
+    if (!holds) continue;
+    best_point_ = {.parameters = point, .hash = hash, .loss = value};
+    record_.model_hash = hash;
+    return;
+  }
+}
+
 void run_agreement::fetch_bundles(time_point now) {
   combines_nodes_ = true;
   progress_told_ = now;
@@ -73,7 +118,8 @@ void run_agreement::fetch_bundles(time_point now) {
 std::deque<std::size_t> run_agreement::reachable_neighbours() {
   if (is_neighbour_.empty()) is_neighbour_ = neighbour_hosts(*plan_);
   // A host that is lost, or does not take part, may leave the topology in pieces.
-  bool asks_all = plan_->home->is_sparse() || !hosts_without_key().empty();
+  bool asks_all =
+      plan_->home->is_sparse() || plan_->graph->aggregators() > 0 || !hosts_without_key().empty();
   for (std::size_t i = 0; i < hosts_.size(); ++i)
     asks_all = asks_all ||
                (i != here_ && hosts_.weight(i) > 0 && !(hosts_[i].connected && hosts_[i].report));
@@ -142,7 +188,7 @@ void run_agreement::share_figures(const figures& measured, time_point now) {
 
 bool run_agreement::owes_figures(std::size_t host) const {
   const auto& other = hosts_[host];
-  if (other.figures || (hosts_.weight(host) == 0 && root_ != host)) return false;
+  if (other.figures || goes_on(host) || (hosts_.weight(host) == 0 && root_ != host)) return false;
   // A host that has just connected is about to repeat its report and its signature.
   if (!other.signature) return !other.overdue && record_.sites[host].state == "finished";
   return wants_swarm_model(host) && other.signature->record.model_hash == record_.model_hash;
@@ -158,6 +204,25 @@ void run_agreement::await_figures(time_point now) {
   phase_ = phase::done;
 }
 
+void run_agreement::take_agreed_model(run_result& result) const {
+  if (!one_model_ && !own_.model.empty() && own_.model_hash != record_.model_hash)
+    result.host_model = {own_.model, own_.model_hash, result.loss, result.accuracy};
+  result.model = models_.find(record_.model_hash);
+  result.best_round = record_.best_round;
+  if (!one_model_ && plan_->best_wins()) {
+    // Where the hosts have had to choose once more, this one has checked another point.
+    result.loss = best_point_.hash == record_.model_hash
+                      ? best_point_.loss
+                      : plan_->objective->evaluate(result.model.doubles());
+    if (plan_->evaluate && result.host_model)
+      result.accuracy = result.accuracy_min = plan_->evaluate(result.model).accuracy;
+  }
+  if (is_stopping()) return;  // each host continues after its own last round
+  result.stopped_by = static_cast<stop_reason>(record_.stopped_by);
+  result.rounds = record_.rounds;
+  std::erase_if(result.per_round, [&](const auto& one) { return one.round > result.rounds; });
+}
+
 void run_agreement::add_swarm_model(run_result& result) const {
   if (record_.model_hash.empty()) {
     const auto others = hosts_without_key();
@@ -167,26 +232,39 @@ void run_agreement::add_swarm_model(run_result& result) const {
                            (others.empty() ? "another host" : messages::listed(others)) +
                            "; set it there too");
   }
+  constexpr double unknown = std::numeric_limits<double>::quiet_NaN();
+  agreed_model agreed{result.model, record_.model_hash, unknown, unknown};
+  if (plan_->best_wins()) agreed.loss = result.loss;
+  if (pools_final_figures(*plan_)) add_pooled_figures(agreed, result);
+  result.swarm_model = std::move(agreed);
+  std::size_t nodes = 0;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) nodes += hosts_.weight(i);
+  if (combined_.hash == record_.model_hash && combined_.count < nodes)
+    result.warn(run_cause::fewer_sites, "the swarm's model is made of the models of " +
+                                            std::to_string(combined_.count) + " of " +
+                                            std::to_string(nodes) + " nodes");
+}
+
+void run_agreement::add_pooled_figures(agreed_model& agreed, run_result& result) const {
+  constexpr std::uint64_t examples_claimed_max = std::uint64_t{1} << 40U;
   evaluation_pool pool(hosts_.size());
   std::vector<std::string> silent;
-  std::size_t evaluators = 0;
-  std::size_t nodes = 0;
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
-    nodes += hosts_.weight(i);
     const auto& said = hosts_[i].figures;
     if (hosts_.weight(i) == 0 && root_ != i) continue;
     if (!said || said->text != record_.model_hash) {
       silent.push_back(plan_->options.hosts.list[i].name);
     } else if (said->size > 0) {
       pool.add(i, 0, {said->loss.value(), said->accuracy.value(), said->size});
-      ++evaluators;
+      ++agreed.hosts;
+      agreed.examples += std::min(said->size, examples_claimed_max);
     }
   }
-  const auto liars = std::min(plan_->liars_tolerated({record_.rounds}),
-                              (std::max<std::size_t>(evaluators, 1) - 1) / 2);
+  const auto liars = std::min<std::size_t>(plan_->liars_tolerated({record_.rounds}),
+                                           (std::max<std::uint64_t>(agreed.hosts, 1) - 1) / 2);
   const auto all = pool.pooled(0, std::vector(hosts_.size(), true), liars);
-  result.swarm_model = {models_.find(record_.model_hash), record_.model_hash, all.loss,
-                        all.accuracy, evaluators};
+  agreed.loss = all.loss;
+  agreed.accuracy = all.accuracy;
   // Honest hosts with uneven data are bounded too, and that must not pass for the plain mean.
   const auto plain = pool.pooled(0, std::vector(hosts_.size(), true), 0);
   const auto differs = [](double a, double b) { return std::abs(a - b) > 0.01 * std::abs(a); };
@@ -198,10 +276,6 @@ void run_agreement::add_swarm_model(run_result& result) const {
     if (!std::isnan(plain.accuracy)) text << " and its accuracy " << plain.accuracy;
     result.warn(run_cause::result_warning, text.str());
   }
-  if (combined_.hash == record_.model_hash && combined_.count < nodes)
-    result.warn(run_cause::fewer_sites, "the swarm's model is made of the models of " +
-                                            std::to_string(combined_.count) + " of " +
-                                            std::to_string(nodes) + " nodes");
   if (!silent.empty())
     result.warn(run_cause::fewer_sites,
                 "the figures of the swarm's model lack those of " + messages::listed(silent));

@@ -96,7 +96,9 @@ void require_signed_model(const fs::path& folder, const optimizers::stored_model
   }
   if (hash.hex() == record.model_hash) return;
   std::string why = "has a model whose hash is not the signed one";
-  if (model.metadata().contains("members")) {
+  if (model.metadata().contains("personal_layers")) {
+    why += "\nhint: with personal layers, the hosts sign only the shared ones";
+  } else if (model.metadata().contains("members")) {
     why +=
         "\nhint: a Python model cannot be checked if its file has other tensors than the exchanged "
         "ones, such as frozen weights";
@@ -136,9 +138,10 @@ std::string export_agreed_result(const fs::path& folder, const std::vector<host_
   const auto& record = agreed.record;
   if (record.model_hash.empty())
     reject_folder(folder, "has no agreed model: the hosts' models differ by design");
-  const auto file = exists(folder / swarm_model_file) ? folder / swarm_model_file
-                                                      : optimizers::model_files_in(folder).front();
-  const optimizers::stored_model model({file.filename() == swarm_model_file ? file : folder});
+  const auto found = optimizers::model_of_folder(folder);
+  const auto source = found.signed_file == found.file ? folder : found.signed_file;
+  const auto file = optimizers::model_files_in(source).front();
+  const optimizers::stored_model model({source});
   require_signed_model(folder, model, record);
 
   if (const auto why = actors::output_directory().claim(output); !why.empty())

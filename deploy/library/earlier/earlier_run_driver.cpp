@@ -62,7 +62,7 @@ const std::set<std::string>& run_file_names() {
       "run.json",    "model.safetensors", "held_out.json",           "rounds.csv",
       "audit.jsonl", "topology.json",     "objective.json",          "results.json",
       "report.html", "swarm.yaml",        "swarm_model.safetensors", "prefer_swarm_model.txt",
-      "inputs.txt",  "evaluations.csv"};
+      "inputs.txt",  "evaluations.csv",   "host_model.safetensors",  "no_agreed_model.txt"};
   return names;
 }
 

@@ -52,7 +52,8 @@ void whole_run::identify_run() {
     const auto self = actors::modules().identity_of(*state_.host);
     terms.key = {self, &self->signing()};
   }
-  if (part_)
+  // Hosts need not start from the same personal layers, so they sign only the shared ones.
+  if (part_ && !(options_.hosts.agree_on_model && actors::keeps_personal_layers(options_)))
     terms.whole_model = [part = part_](const messages::tensor& model) {
       return part->whole_of(model);
     };

@@ -168,8 +168,9 @@ std::vector<key> host_keys() {
                [](auto& o) { return &o.hosts.backup_roots; }));
   all.push_back(make_key(
       {"hosts.agree_on_model", set_by::file, hold::free, scope::training}, flag(),
-      "End with one model for the whole swarm, beside each host's own, and pool the hosts' figures "
-      "of it. In gossip and rings, every host receives the final models of all nodes.",
+      "End with one model for the whole swarm, and pool the hosts' figures of it unless privacy or "
+      "secure aggregation hides them. In gossip and rings, every host receives the final models of "
+      "all nodes.",
       [](auto& o) { return value_in(o.hosts.agree_on_model); }));
   all.push_back(retired_optional_switch(
       {"hosts.prefer_swarm_model", set_by::file, hold::free, scope::training}));

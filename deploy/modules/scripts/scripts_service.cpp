@@ -105,9 +105,7 @@ class scripts_service final : public run_service {
     for (std::size_t i = 0; i < scripts_.size() && !group_->is_cancelled(); ++i) {
       const auto own = std::ranges::find(
           result.personal, places_[i].at("number").get<std::uint32_t>(), &personal_result::node);
-      const auto& model = own != result.personal.end() ? own->model
-                          : result.swarm_model         ? result.swarm_model->parameters
-                                                       : result.model;
+      const auto& model = own != result.personal.end() ? own->model : result.model;
       try {
         scripts_[i].supervisor->process()->ask({{"do", "end"}, {"parameters", model.size()}},
                                                model.bytes());
@@ -265,6 +263,14 @@ class scripts_service final : public run_service {
     }
   }
 
+  static void add_models(script_process& process, const run_result& result, nlohmann::json metadata,
+                         file_contents& into) {
+    add_files(process, "model", result.model, metadata, into);
+    if (!result.host_model) return;
+    metadata["model_hash"] = result.host_model->hash;
+    add_files(process, "host_model", result.host_model->parameters, std::move(metadata), into);
+  }
+
   file_contents model_files(const run_result& result) {
     file_contents files;
     if (result.model.empty()) return files;
@@ -278,18 +284,13 @@ class scripts_service final : public run_service {
         group->interrupt = nullptr;
         const auto writer = launch(place, group);
         ask_to_start(*writer);
-        add_files(*writer, "model", result.model, metadata, files);
+        add_models(*writer, result, metadata, files);
         return files;
       }
-      add_files(*scripts_[0].supervisor->process(), "model", result.model, metadata, files);
+      add_models(*scripts_[0].supervisor->process(), result, metadata, files);
       for (const auto& own : result.personal)
         add_files(*script_of({own.node}).supervisor->process(),
                   "personal-" + std::to_string(own.node), own.model, metadata, files);
-      if (const auto& agreed = result.swarm_model) {
-        metadata["model_hash"] = agreed->hash;
-        add_files(*scripts_[0].supervisor->process(), "swarm_model", agreed->parameters, metadata,
-                  files);
-      }
     } catch (const std::runtime_error& error) {
       wishes_.tell(
           run_news::kind::warning,

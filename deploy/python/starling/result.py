@@ -45,8 +45,9 @@ class Result:
             clients' own "metrics" and "sums". "sums" has their arrays, summed over those nodes.
             A split model has "stages", and with `split.prompt` "generated", as run.json does.
         personal: With `strategy.personal`, the result of each node of this process, by number.
-        swarm_model: With `hosts.agree_on_model`, the model that all hosts have agreed on, with
-            their pooled loss and accuracy.
+        swarm_model: If the hosts have agreed on a model, this one again, with the loss and accuracy
+            that they have pooled; NaN where a protection hides them. Otherwise None.
+        host_model: The model of this host's own nodes, where it is not the agreed one.
         point: The best point of a shared search, by name. `figures["search"]` has its constraints
             and the counts of calls.
         evaluations: All calls of a shared search, as columns for `pandas.DataFrame`: "status",
@@ -64,6 +65,7 @@ class Result:
     swarm_model: Result | None = dataclasses.field(default=None, repr=False)
     point: dict[str, Any] = dataclasses.field(default_factory=dict, repr=False)
     evaluations: dict[str, Array] = dataclasses.field(default_factory=dict, repr=False)
+    host_model: Result | None = dataclasses.field(default=None, repr=False)
 
     def __repr__(self) -> str:
         return f"Result({', '.join(f'{name}={text}' for name, text in self._summary().items())})"

@@ -81,7 +81,7 @@ std::optional<std::string> read_record(const nlohmann::json& run, run_result& ou
 }
 
 std::string swarm_model_text(const agreed_model& agreed) {
-  std::string text = swarm_model_file;
+  std::string text = "agreed";
   if (!std::isnan(agreed.accuracy))
     text += ", accuracy " + describe(measure::fraction, agreed.accuracy);
   if (!std::isnan(agreed.loss)) text += ", loss " + describe(measure::real, agreed.loss);

@@ -8,8 +8,6 @@
 
 namespace starling::deploy {
 
-inline constexpr auto swarm_model_file = "swarm_model.safetensors";
-
 /// Returns the member "result_record" of run.json, without its name.
 std::string record_json(const signed_result& agreed);
 
@@ -18,7 +16,7 @@ std::optional<std::string> read_record(const nlohmann::json& run, run_result& ou
 
 /// "rounds of ant 60, bee 3; signed by 1 of 2 hosts".
 std::string sites_text(const signed_result& agreed);
-/// Its file and its figures.
+/// "agreed, accuracy 91.0 %, loss 0.25 over 3 hosts".
 std::string swarm_model_text(const agreed_model& agreed);
 
 }  // namespace starling::deploy

@@ -319,7 +319,11 @@ void progress::describe_model(run_result& into) const {
   // Clients would evaluate the best shared layers with their latest personal ones.
   const bool can_evaluate = plan_->evaluate || (plan_->external && !plan_->personal_models);
   if (replaced || (can_evaluate && into.succeeded() && (claimed || pools_evaluations()))) {
-    auto figures = evaluate_model(into.model, into.best_round > 0 ? into.best_round : into.rounds);
+    const auto round = into.best_round > 0 ? into.best_round : into.rounds;
+    const bool has_stopped_members = !plan_->evaluate && !into.succeeded();
+    auto figures = has_stopped_members ? evaluated_round{round, unknown_figure, unknown_figure,
+                                                         unknown_figure, into.model}
+                                       : evaluate_model(into.model, round);
     if (replaced && plan_->metrics) figures.metrics.merge(plan_->metrics(into.model));
     if (!replaced) figures.metrics.merge(into.metrics);
     take_figures(figures, into);
@@ -337,7 +341,9 @@ void progress::describe_model(run_result& into) const {
     into.model_scope = "the shared layers; the figures are of each node's personal model";
     return;
   }
-  if (has_one_model(*plan_) && (plan_->home || !models_differed_)) {
+  if (into.swarm_model) {
+    into.model_scope = "the swarm's one model";
+  } else if (has_one_model(*plan_) && (plan_->home || !models_differed_)) {
     into.model_scope =
         plan_->home && !into.succeeded() ? "this host's own model" : "the swarm's one model";
   } else {
@@ -348,7 +354,8 @@ void progress::describe_model(run_result& into) const {
         has_one_model(*plan_) ? ", as their models differed" : ", as models differ by design";
   }
   into.model_scope +=
-      !claimed ? "; the figures describe this model"
+      into.host_model ? "; the final figures describe this model, and those of rounds this host's"
+      : !claimed      ? "; the figures describe this model"
       : can_evaluate
           ? "; the final figures describe this model, and those of rounds each node's own"
           : "; the figures describe each node's own model";

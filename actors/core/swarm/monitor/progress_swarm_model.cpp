@@ -8,7 +8,7 @@
 namespace starling::actors {
 
 bool progress::shares_node_models() const {
-  return agreement_ && agrees_on_model(*plan_) && !has_one_model(*plan_);
+  return agreement_ && agrees_on_model(*plan_) && combines_node_models(*plan_);
 }
 
 void progress::offer_node_models(const messages::tensor& own) {
@@ -28,7 +28,9 @@ messages::tensor progress::model_to_evaluate() const {
 }
 
 void progress::evaluate_agreed_model(messages::time_point now) {
-  if (plan_->options.privacy.hides_test_set()) return agreement_->share_figures({}, now);
+  // A stop has ended the scripts, and must not wait for the code of other members.
+  const bool can_evaluate = plan_->evaluate || stopped_by_ != stop_reason::interrupted;
+  if (!pools_final_figures(*plan_) || !can_evaluate) return agreement_->share_figures({}, now);
   if (plan_->evaluate_on_test) {
     const auto own = plan_->evaluate_on_test(model_to_evaluate());
     return agreement_->share_figures({own.loss, own.accuracy, plan_->test_examples}, now);

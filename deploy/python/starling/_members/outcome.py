@@ -41,12 +41,13 @@ class Outcome:
                           {name: one.dtype for name, one in model.items()})
 
         personal = zip(figures.get("personal", ()), figures.pop("personal_models", ()))
-        joint, swarm = of(None, vector, figures), None
-        if agreed := figures.get("swarm_model"):
-            swarm = dataclasses.replace(of("swarm", figures.pop("swarm_parameters"), agreed),
-                                        figures={**figures, "model_hash": agreed["hash"]})
+        joint, host = of(None, vector, figures), None
+        swarm = of(None, vector, figures["swarm_model"]) if "swarm_model" in figures else None
+        if own := figures.get("host_model"):
+            host = dataclasses.replace(of("host", figures.pop("host_parameters"), own),
+                                       figures={**figures, "model_hash": own["hash"]})
         return dataclasses.replace(
-            joint, swarm_model=swarm, evaluations=evaluations,
+            joint, swarm_model=swarm, host_model=host, evaluations=evaluations,
             point={one["name"]: one["value"] for one in figures.get("search", {}).get("point", ())},
             personal={own["node"]: of(own["node"], model, own) for own, model in personal})
 
@@ -57,8 +58,8 @@ class Outcome:
             return {}
         files: dict[str, bytes] = {}
         models = {"model": result, **{f"personal-{n}": own for n, own in result.personal.items()}}
-        if result.swarm_model:
-            models["swarm_model"] = result.swarm_model
+        if result.host_model:
+            models["host_model"] = result.host_model
         for name, one in models.items():
             files |= model_files(self._members, name, *one._file_content(), self._adapters_only)
         return files
@@ -86,7 +87,7 @@ def with_saved_models(result: Result, folder: str, name: str = "model") -> Resul
     return dataclasses.replace(
         result, parameters=[one.array.copy() for one in tensors.values()],
         _dtypes={key: one.dtype for key, one in tensors.items()},
-        swarm_model=result.swarm_model and with_saved_models(result.swarm_model, folder,
-                                                             "swarm_model"),
+        swarm_model=result.swarm_model and with_saved_models(result.swarm_model, folder),
+        host_model=result.host_model and with_saved_models(result.host_model, folder, "host_model"),
         personal={node: with_saved_models(own, folder, f"personal-{node}")
                   for node, own in result.personal.items()})

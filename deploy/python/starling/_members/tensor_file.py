@@ -92,7 +92,8 @@ def _joined(path: pathlib.Path, files: list[TensorFile]) -> TensorFile:
 
 def _read_file(file: pathlib.Path) -> TensorFile:
     try:
-        if (file / "prefer_swarm_model.txt").exists():
+        lacks_agreement = (file / "no_agreed_model.txt").exists()
+        if (file / "prefer_swarm_model.txt").exists():  # a folder of release 0.5.0
             file /= "swarm_model.safetensors"
         if file.is_dir():
             file /= next((one for one in (MODEL_NAME, "adapter_model.safetensors")
@@ -100,6 +101,9 @@ def _read_file(file: pathlib.Path) -> TensorFile:
         tensors, metadata = tensor_format.decode(_read_bytes(file))
         ordered = _in_recorded_order(tensors, metadata)
         warnings = _check_hashes(ordered or tensors, metadata)
+        if lacks_agreement:
+            warnings.append("is only this host's own model, because the hosts have agreed on none; "
+                            "continue the run, or use a copy of one host's folder everywhere")
     except OSError as error:
         raise ValueError(f"{file}: cannot be read: {error.strerror}") from error
     except ValueError as error:
