@@ -1,5 +1,5 @@
 # One swarm for one process, for three machines, or with two boards. Set topology.kind to gossip,
-# ring or hierarchical: every run ends with one model, swarm_model.safetensors.
+# ring or hierarchical: every run ends with one model, model.safetensors.
 #
 # `starling run` holds all nodes in one process, and `starling provision` prepares the machines.
 # For boards in QEMU, remove hosts.list and add this section; see docs/guides/firmware.md.

@@ -288,8 +288,7 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
     drawn.options.start_point.assign(function->dimension, 1);
     drawn.features.emplace_back(start_feature.name);
   }
-  if (theme.on_hosts && function == nullptr &&
-      std::ranges::count(drawn.features, "personal") == 0 &&
+  if (theme.on_hosts && !drawn.options.has_shared_search() &&
       messages::substream(drawn.seed, "agreed model") % 2 == 0) {
     drawn.options.hosts.agree_on_model = true;
     drawn.features.emplace_back(agreed_model_feature.name);

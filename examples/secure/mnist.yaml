@@ -12,7 +12,7 @@ model: {kind: mlp, layers: [784, 128, 10]}
 
 # Shared noise needs one step of plain SGD in each round.
 strategy: {kind: sgd, learning_rate: 2.5, local_steps: 1}
-data: {kind: idx, path: mnist}
+data: {kind: idx, path: mnist, partition: {kind: iid}}  # all hosts have one copy
 privacy:
   epsilon: 3
   delta: 1e-5

@@ -6,6 +6,7 @@ Usage: one_result_test.py STARLING [UNITTEST OPTION]…
 import json
 import pathlib
 import random
+import signal
 import subprocess
 import sys
 import tempfile
@@ -96,7 +97,7 @@ class OneResult(unittest.TestCase):
         self.fleet.start(more=flags("topology.kind=ring", "hosts.agree_on_model=true"))
         self.assertIn(self.swarm_model("abcdef")["hash"], self.take_result("b"))
         self.assertEqual((self.folder / "taken/model.safetensors").read_bytes(),
-                         (self.folder / "c/swarm_model.safetensors").read_bytes())
+                         (self.folder / "c/model.safetensors").read_bytes())
         self.fleet.start(more=flags("topology.kind=ring", "hosts.agree_on_model=false"))
         self.swarm_model("abcdef")
         self.assertIn("has no agreed model", self.take_result("b", "none", status=1))
@@ -174,12 +175,15 @@ class OneResult(unittest.TestCase):
                          "strategy.schedule=constant")  # the default depends on rounds.max
         self.fleet.start(more=settings + flags("rounds.max=8"))
         whole = self.swarm_model("abcdef")
-        self.assertEqual(len({self.fleet.result(name)["model_hash"] for name in "bcdef"}), 5)
-        self.assertEqual(len({(self.folder / name / "swarm_model.safetensors").read_bytes()
+        results = [self.fleet.result(name) for name in "bcdef"]
+        self.assertEqual(len({one["host_model"]["hash"] for one in results}), 5)
+        self.assertEqual({(one["model_hash"], one["loss"], one["accuracy"]) for one in results},
+                         {(whole["hash"], whole["loss"], whole["accuracy"])})
+        self.assertEqual(len({(self.folder / name / "model.safetensors").read_bytes()
                               for name in "bcdef"}), 1)
         self.assertEqual(self.call("predict", "b", "b.csv"),
-                         self.call("predict", "b/swarm_model.safetensors", "b.csv"))
-        found = [json.loads(self.call("evaluate", f"{name}/swarm_model.safetensors", f"{name}.csv",
+                         self.call("predict", "b/model.safetensors", "b.csv"))
+        found = [json.loads(self.call("evaluate", f"{name}/model.safetensors", f"{name}.csv",
                                       "--held-out", "--json")) for name in "bcdef"]
         right = sum(one["accuracy"] * one["examples"] for one in found)
         self.assertAlmostEqual(whole["accuracy"], right / sum(one["examples"] for one in found))
@@ -195,13 +199,18 @@ class OneResult(unittest.TestCase):
     def test_a_run_folder_stands_for_the_agreed_model(self):
         self.fleet.start(more=flags("topology.kind=ring"))
         self.assertEqual(self.swarm_model("abcdef")["hosts"], 5)
-        agreed = self.call("predict", "b/swarm_model.safetensors", "b.csv")
+        agreed = self.call("predict", "b/model.safetensors", "b.csv")
         for name in "bd":
             self.assertEqual(self.call("predict", name, "b.csv"), agreed)
             self.call("export", name, "-o", f"{name}.onnx")
         self.assertEqual(*((self.folder / f"{name}.onnx").read_bytes() for name in "bd"))
-        self.assertNotEqual(self.call("predict", "b/model.safetensors", "b.csv"), agreed)
-        (self.folder / "c/prefer_swarm_model.txt").unlink()  # as in a folder of release 0.4.0
+        self.assertNotEqual(self.call("predict", "b/host_model.safetensors", "b.csv"), agreed)
+        stored = self.folder / "c"  # it gets the names of release 0.5.0, and then those of 0.4.0
+        (stored / "model.safetensors").rename(stored / "swarm_model.safetensors")
+        (stored / "host_model.safetensors").rename(stored / "model.safetensors")
+        (stored / "prefer_swarm_model.txt").touch()
+        self.assertEqual(self.call("predict", "c", "b.csv"), agreed)
+        (stored / "prefer_swarm_model.txt").unlink()
         self.assertIn("is this host's own model", self.call("predict", "c", "b.csv"))
         for name in "bcdef":
             start = "c/swarm_model.safetensors" if name == "c" else name
@@ -215,6 +224,26 @@ class OneResult(unittest.TestCase):
         self.fleet.start(*"abdef", more=flags("topology.kind=ring"))
         self.assertIsNone(self.swarm_model("abcdef"))
         self.assertIn("hosts.agree_on_model is not set at c", self.fleet.log("e"))
+        self.assertIn("is only this host's own model", self.call("predict", "e", "e.csv"))
+
+    def test_hosts_that_stop_together_can_start_from_their_folders(self):
+        gossip = flags("topology.kind=gossip", "rounds.patience=0", "evaluation.every=1")
+        self.fleet.start(more=gossip + flags("rounds.max=5000", "faults.work=20ms"))
+        for name in "bcdef":
+            self.assertTrue(self.fleet.wait_for_round(name, 2), self.fleet.log(name))
+        for name in "abcdef":
+            self.fleet.signal(name, signal.SIGTERM)
+        self.fleet.wait()
+        results = [self.fleet.result(name) for name in "bcdef"]
+        self.assertEqual({(one["stopped_by"], one["model_hash"]) for one in results},
+                         {("interrupted", results[0]["result_record"]["model_hash"])})
+        self.call("verify", "b")
+        self.assertNotIn("own model", self.call("predict", "b", "b.csv"))
+        self.fleet.forget()
+        for name in "abcdef":
+            self.fleet.flags[name] = ["--start-from", "b" if name == "a" else name]
+        self.fleet.start(more=gossip)
+        self.assertEqual(set(self.fleet.wait().values()), {0})
 
     def test_figures_that_a_defence_has_bounded_say_so(self):
         table = self.folder / "b.csv"

@@ -59,7 +59,8 @@ class Case(unittest.TestCase):
         """The example with this data, and the addresses and peer ids of four new hosts."""
         fleet = self.fleet(4, 5)
         text = (self.source / "examples/secure/mnist.yaml").read_text("utf-8")
-        fleet.write(text[:text.index("  list:")].replace("data: {kind: idx, path: mnist}", data))
+        text = text.replace("data: {kind: idx, path: mnist, partition: {kind: iid}}", data)
+        fleet.write(text[:text.index("  list:")])
         return fleet
 
     def run_on_hosts(self, fleet, settings):
@@ -127,7 +128,8 @@ class Mnist(Case):
         if not (self.data / "mnist").is_dir():
             self.skipTest("no mnist in STARLING_TEST_DATA")
         hosts.SECONDS_MAX = 900
-        fleet = self.write_example(f'data: {{kind: idx, path: "{self.data}/mnist"}}')
+        fleet = self.write_example(
+            f'data: {{kind: idx, path: "{self.data}/mnist", partition: {{kind: iid}}}}')
         # The noise is secret and differs in each run, so the target is for a mean of five.
         results = [self.in_one_process("--set", f"swarm.seed={seed}") for seed in range(1, 5)]
         results.append(self.run_on_hosts(fleet, []))

@@ -154,12 +154,15 @@ class SharedData(unittest.TestCase):
                 self.assertEqual(DIFFER in fleet.log("c"), second != 58)
                 fleet.close()
 
-    def test_a_private_run_says_that_it_does_not_compare(self):
+    def test_a_private_run_does_not_compare_and_must_say_whose_the_data_are(self):
         fleet = self.fleet_with(*[patients(58)] * 3, swarm=(
             "privacy: {epsilon: 8, classes: [ill, well], columns: "
             "[{name: age, mean: 58, deviation: 12}, {name: b, mean: 0.5, deviation: 1}]}\n"
             + SWARM))
-        self.trained(fleet, "--set=rounds.max=2")
+        fleet.start("a")
+        self.assertEqual(fleet.wait("a"), {"a": 2})
+        self.assertIn("the swarm file must say whose they are", fleet.log("a"))
+        self.trained(fleet, "--set=rounds.max=2", "--set=data.partition.kind=iid")
         self.assertIn("a private run does not compare the hosts' data", fleet.log("a"))
 
 

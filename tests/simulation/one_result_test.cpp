@@ -1,5 +1,8 @@
 #include <algorithm>
+#include <cmath>
+#include <cstddef>
 #include <string>
+#include <vector>
 
 #include <doctest/doctest.h>
 
@@ -135,8 +138,12 @@ run_result agreed_result(actors::scenario drawn, std::size_t hosts) {
     CHECK(one.swarm_model->hosts == hosts);
     CHECK(one.swarm_model->loss == results.front().swarm_model.value().loss);
     const auto own = std::ranges::find(agreed.record.sites, one.host, &site_record::host);
-    CHECK(own->model_hash == one.model_hash);
-    CHECK(one.model_hash != one.swarm_model->hash);
+    CHECK(one.model_hash == agreed.record.model_hash);
+    CHECK(own->model_hash == one.host_model.value_or(agreed_model{}).hash);
+    CHECK(own->model_hash != one.model_hash);
+    CHECK(one.rounds == agreed.record.rounds);
+    CHECK(one.best_round == agreed.record.best_round);
+    CHECK(one.stopped_by == results.front().stopped_by);
   }
   return results.front();
 }
@@ -195,4 +202,104 @@ TEST_CASE("one result: the models go the other way round a lost host, and a warn
   drawn.host_faults = {{actors::host_fault::kind::kill, 1, 130ms}};
   CHECK(std::ranges::count(agreed_result(drawn, 4).warnings,
                            "the swarm's model is made of the models of 6 of 7 nodes") == 1);
+}
+
+namespace {
+
+constexpr const char* private_rows =
+    "; privacy.epsilon=1000; privacy.noise_multiplier=1; privacy.sample_rate=0.3; "
+    "privacy.danger_seeded_noise=true";
+
+std::vector<run_result> results_with_key(actors::scenario drawn) {
+  drawn.options.hosts.agree_on_model = true;
+  return actors::run_scenario(drawn).results;
+}
+
+/// Checks that all have one model, which all have signed.
+void check_same_model(const std::vector<run_result>& results) {
+  for (const auto& one : results) {
+    const auto agreed = one.agreed.value_or(signed_result{});
+    CHECK_FALSE(one.model.empty());
+    CHECK(one.model == results.front().model);
+    CHECK(agreed.record.model_hash == one.model_hash);
+    CHECK(agreed.signatures.size() == results.size());
+    CHECK_FALSE(one.lacks_agreement);
+  }
+}
+
+actors::scenario long_run(const std::string& settings) {
+  return written_scenario(settings +
+                              "; swarm.nodes=4; rounds.max=60; hosts.continue_with=majority; "
+                              "checkpoint.automatic=true",
+                          {1, 2, 1});
+}
+
+}  // namespace
+
+TEST_CASE("one result: protected runs agree on a model, and pool no figures") {
+  const std::string personal = "; strategy.personal=[layers.0.]";
+  const std::string masked = "; secure_aggregation.enabled=true";
+  const std::string star = "topology.kind=star";
+  const std::string gossip = "topology.kind=gossip";
+  for (const std::string& settings :
+       {gossip + private_rows, star + private_rows, star + masked, gossip + personal,
+        star + personal, star + personal + masked, "topology.kind=mesh" + personal,
+        star + personal + private_rows + "; privacy.unit=member"}) {
+    CAPTURE(settings);
+    const auto alone = actors::run_scenario(written_scenario(settings)).results.at(0);
+    const auto results = results_with_key(written_scenario(settings, {3, 1, 3}));
+    REQUIRE(results.size() == 3);
+    check_same_model(results);
+    for (const auto& one : results) {
+      CHECK_MESSAGE(one.succeeded(), one.detail);
+      CHECK(one.model == alone.model);
+      const auto pooled = one.swarm_model.value_or(agreed_model{});
+      CHECK((std::isnan(pooled.loss) && pooled.hosts == 0 && pooled.examples == 0));
+    }
+  }
+}
+
+TEST_CASE("one result: islands agree on the best point of any host") {
+  for (const std::string kind : {"ring", "gossip", "star"}) {
+    CAPTURE(kind);
+    const auto settings =
+        "objective.kind=function; objective.shared=false; strategy.kind=pso; "
+        "strategy.particles=3; rounds.max=2; topology.kind=" +
+        kind;
+    const auto alone = actors::run_scenario(written_scenario(settings)).results.at(0);
+    const auto results = results_with_key(written_scenario(settings, {1, 2, 1, 1, 2}));
+    REQUIRE(results.size() == 5);
+    check_same_model(results);
+    for (const auto& one : results) CHECK(one.loss == alone.loss);
+  }
+}
+
+TEST_CASE("one result: hosts that stop together agree on a model") {
+  using kind = actors::host_fault::kind;
+  for (const std::string settings :
+       {"topology.kind=gossip", "topology.kind=ring", "topology.kind=mesh", "topology.kind=star",
+        "topology.kind=star; hosts.backup_roots=[b]"}) {
+    CAPTURE(settings);
+    auto drawn = long_run(settings);
+    drawn.host_faults = {
+        {kind::stop, 2, 1500ms, 5s}, {kind::stop, 0, 1700ms, 5s}, {kind::stop, 1, 1900ms, 5s}};
+    const auto results = results_with_key(drawn);
+    REQUIRE(results.size() == 6);
+    check_same_model({results.begin(), results.begin() + 3});
+    check_same_model({results.begin() + 3, results.end()});
+    for (std::size_t i = 0; i < results.size(); ++i) CHECK(results[i].succeeded() == (i >= 3));
+    CHECK(results.back().rounds == 60);
+  }
+}
+
+TEST_CASE("one result: a host that stops alone says that its model is its own") {
+  auto drawn = long_run("topology.kind=gossip");
+  drawn.host_faults = {{actors::host_fault::kind::leave, 2, 1500ms, 1h}};
+  const auto results = results_with_key(drawn);
+  REQUIRE(results.size() == 3);
+  CHECK(results.front().host == "c");
+  CHECK(results.front().lacks_agreement);
+  CHECK_FALSE(results.front().swarm_model);
+  check_same_model({results.begin() + 1, results.end()});
+  CHECK(results.back().stopped_by == stop_reason::rounds_done);
 }

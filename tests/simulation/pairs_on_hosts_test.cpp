@@ -61,9 +61,10 @@ TEST_CASE("pairs on two hosts end with the bits of one process" * doctest::test_
     for (const auto& host : hosts) {
       CHECK_MESSAGE(host.stopped_by == stop_reason::rounds_done, host.detail);
       CHECK(std::isfinite(host.loss));
-      CHECK(host.metrics.size() == alone.metrics.size());
+      const auto of_host = host.metrics.count("host_loss") + host.metrics.count("host_accuracy");
+      CHECK(host.metrics.size() - of_host == alone.metrics.size());
     }
-    if (!alone.swarm_model) CHECK(hosts[0].model_hash == alone.model_hash);
+    CHECK(hosts[0].model_hash == alone.model_hash);
     for (const auto& host : std::span(hosts).first(alone.swarm_model ? 2 : 0)) {
       CHECK(host.swarm_model.value().hash == alone.model_hash);
       CHECK(host.swarm_model.value().parameters == alone.model);

@@ -42,7 +42,11 @@ TEST_CASE("defaults: a row applies only where it suits the run") {
   CHECK(hosts.return_within == std::chrono::hours(24));
   for (const char* other :
        {"privacy.epsilon: 3", "secure_aggregation.enabled: true", "strategy.personal: [bias]",
-        "objective.kind: function", "split.parts: 2", "program: a.onnx"})
+        "objective: {kind: function, shared: false}"}) {
+    CHECK_MESSAGE(on_hosts(other).hosts.agree_on_model, other);
+    CHECK_MESSAGE(!on_hosts(other, 10, default_set::edition_2).hosts.agree_on_model, other);
+  }
+  for (const char* other : {"objective.kind: function", "split.parts: 2", "program: a.onnx"})
     CHECK_MESSAGE(!on_hosts(other).hosts.agree_on_model, other);
   CHECK(on_hosts("topology.kind: star", 33).hosts.through_root);
   CHECK_FALSE(on_hosts("topology.kind: star", 32).hosts.through_root);

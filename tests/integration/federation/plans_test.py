@@ -18,7 +18,7 @@ class Plans(consortium.Consortium):
         self.verified(run)
         for name in THREE:
             report, = self.folder.glob(f"{name}/runs/{run}*/report")
-            self.assertFalse((report / "swarm_model.safetensors").exists())
+            self.assertNotIn('"swarm_model"', (report / "run.json").read_text())
             text = (report / "swarm.yaml").read_text()
             self.assertIn("agree_on_model: false", text)
             yield text

@@ -72,7 +72,7 @@ class Anywhere(unittest.TestCase):
             found = json.loads(self.call(folder, "verify", report, "--json"))
             self.assertEqual(found.get("result_signers", []), list(NAMES) * on_hosts)
             self.assertIn(run["swarm_model"]["hash"].encode(),
-                          (report / "swarm_model.safetensors").read_bytes())
+                          (report / "model.safetensors").read_bytes())
         return runs[0]
 
     def test_each_topology_ends_with_one_model_wherever_it_runs(self):

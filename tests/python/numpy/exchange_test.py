@@ -89,12 +89,13 @@ def test_a_ring_of_hosts_ends_with_the_model_of_one_process(tmp_path):
     results = [one.result() for one in run_hosts(tmp_path, train, (1, 3, 1), "ring")]
     alone = starling.Swarm(tmp_path / "swarm.yaml").train(Site)
     assert alone.swarm_model.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
-    assert len({one.loss for one in results}) == 3
+    assert len({one.host_model.arrays()["w"].tobytes() for one in results}) == 3
     for result in results:
         assert result.swarm_model.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
-        assert result.swarm_model.loss == pytest.approx(alone.loss)
-    results[0].swarm_model.save(tmp_path / "saved")
-    assert [file.read_bytes() for file in tmp_path.glob("*.out/swarm_model.safetensors")
+        assert result.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
+        assert result.loss == result.swarm_model.loss == pytest.approx(alone.loss)
+    results[0].save(tmp_path / "saved")
+    assert [file.read_bytes() for file in tmp_path.glob("*.out/model.safetensors")
             ] == [(tmp_path / "saved").read_bytes()] * 3
     loaded = {starling.load(folder).arrays()["w"].tobytes() for folder in tmp_path.glob("*.out")}
     assert len(loaded) == 1

@@ -36,3 +36,21 @@ TEST_CASE("sharded model: it is read back whole, and a missing or damaged shard 
   std::filesystem::remove(folder.path() / names[1]);
   CHECK_THROWS_WITH(read(), doctest::Contains("part 1 is missing"));
 }
+
+TEST_CASE("sharded model: a run folder of any release stands for the model that it stood for") {
+  const support::scratch_folder scratch;
+  const auto& folder = scratch.path();
+  const auto with = [&](const char* name) {
+    std::ofstream(folder / name) << '\n';
+    return optimizers::model_of_folder(folder);
+  };
+  const auto current = with("host_model.safetensors");
+  CHECK(current.file == folder / "model.safetensors");
+  CHECK(current.signed_file == current.file);
+  CHECK(current.warning.empty());
+  const auto of_0_4 = with("swarm_model.safetensors");
+  CHECK(of_0_4.file == folder / "model.safetensors");
+  CHECK(of_0_4.signed_file == folder / "swarm_model.safetensors");
+  CHECK(with("prefer_swarm_model.txt").file == folder / "swarm_model.safetensors");
+  CHECK(with("no_agreed_model.txt").warning.starts_with("is only this host's own model"));
+}
