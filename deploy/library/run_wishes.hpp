@@ -96,6 +96,8 @@ struct host_flags {
   std::map<std::string, std::string> fingerprints{};
 };
 
+class unfinished_folder;
+
 /// What is asked of a run beside its figures.
 struct run_wishes {
   std::optional<std::string> metrics{};           ///< HOST:PORT for Prometheus; port 0 picks one.
@@ -128,6 +130,9 @@ struct run_wishes {
   /// As `run_settings` will have them. In one process they decide the workers of a shared search.
   std::size_t threads = 0;
   bool virtual_time = false;
+  bool restart = false;  ///< An unfinished run at `checkpoint.path` is kept, and not continued.
+  /// The claim on `report`, in which a run without `checkpoint.path` saves. Null: there is none.
+  std::shared_ptr<unfinished_folder> unfinished{};
 
   /// To `on_news`; without it, warnings go to stderr. An empty text is no news.
   void tell(run_news::kind what, const std::string& text, attribution why = {}) const;

@@ -264,6 +264,9 @@ struct plan {
   std::uint64_t list_run_before = 0;  ///< The latest of those that this host has run; 0: none.
   /// Members save after every round, so that a stop can write the last one that has closed.
   bool saves_on_stop = false;
+  /// Chooses the rounds that a stop can write, and those that are written by time. Null where only
+  /// `checkpoint.every` counts.
+  std::shared_ptr<class save_pace> pace{};
   /// Null unless the root holds the only population, and the nodes evaluate its points.
   std::shared_ptr<class search_run> search{};
   /// Where `evaluate` takes validation examples: gives the final figures. Else it is empty.

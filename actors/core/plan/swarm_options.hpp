@@ -187,8 +187,9 @@ struct checkpoint_options {
   std::filesystem::path path{};        ///< The file; each checkpoint replaces the one before.
   std::filesystem::path key{};         ///< The key file that seals it; empty: it is in the clear.
   std::filesystem::path passphrase{};  ///< Instead of a key: a file whose first line seals it.
-  /// Saves when the run stops or waits, also without `every`, and resumes an unfinished run.
+  /// Saves by time and when the run stops or waits, and resumes an unfinished run.
   defaulted<bool> automatic{};
+  std::chrono::microseconds interval = std::chrono::minutes(1);  ///< Between saves by time.
 
   [[nodiscard]] bool enabled() const { return every > 0 || (automatic && !path.empty()); }
 };
@@ -497,6 +498,12 @@ struct swarm_options {
   [[nodiscard]] std::uint64_t last_round() const {
     return search.evaluations > 0 && search.evaluations < rounds.max ? search.evaluations
                                                                      : rounds.max;
+  }
+
+  /// With member privacy a checkpoint holds state without noise, so it gets a key if it has none.
+  [[nodiscard]] bool seals_checkpoints() const {
+    return !checkpoint.key.empty() || !checkpoint.passphrase.empty() || compliance.encrypt ||
+           (privacy.protects_members() && !privacy.danger_seeded_noise);
   }
 
   /// Whether emulated work or emulated links take time.
