@@ -36,7 +36,10 @@ std::string results_table(const std::vector<fleet_result>& results) {
   std::vector<std::vector<std::string>> rows{
       {"host", "at", "state", "rounds", "accuracy", "loss", "model", "exit", "restarts", "why"}};
   const auto shown = [](const run_result& x) {
-    return x.swarm_model.value_or(agreed_model{{}, x.model_hash, x.loss, x.accuracy});
+    agreed_model own{{}, x.model_hash, x.loss, x.accuracy};
+    if (!x.swarm_model) return own;
+    own.hash = x.swarm_model->hash;
+    return x.swarm_model->hosts > 0 ? *x.swarm_model : own;
   };
   for (const auto& r : results) {
     const auto& it = r.outcome;

@@ -107,7 +107,9 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
   for (const auto& one : input.result.personal) {
     const auto name = "personal-" + std::to_string(one.node) + ".safetensors";
     if (one.model.empty() || input.beside_model.contains(name)) continue;
-    visit(name, optimizers::to_safetensors(one.model.values(), input.layout, input.inputs));
+    auto notes = input.inputs;
+    notes.erase("personal_layers");  // it names those that a model lacks
+    visit(name, optimizers::to_safetensors(one.model.values(), input.layout, notes));
   }
   for (const auto& [name, content] : input.beside_model) visit(name, content);
   if (const auto& found = input.result.search; found && !found->journal.empty())

@@ -258,5 +258,5 @@ def statuses(ended):
 
 
 def final_figures(result):
-    """Loss and accuracy of the agreed model, or of the host's own if there is none."""
-    return result.get("swarm_model", result)
+    """The pooled loss and accuracy, or the host's own if the hosts have pooled none."""
+    return result["swarm_model"] if result.get("swarm_model", {}).get("hosts") else result
