@@ -3,6 +3,7 @@
 #include <limits>
 #include <string>
 
+#include "actors/core/plan/metric_pooling.hpp"
 #include "actors/core/plan/swarm_options.hpp"
 
 namespace starling::actors {
@@ -15,7 +16,8 @@ inline bool monitors_own_metric(const round_options& rounds) {
 /// The figure of `rounds.monitor` in a round's report or an `evaluated_round`; NaN without it.
 double monitored_figure(const round_options& rounds, const auto& figures) {
   if (rounds.monitor == "loss") return figures.loss;
-  for (const auto& name : {"pooled_" + rounds.monitor, rounds.monitor}) {
+  for (const auto& name : {"pooled_" + name_of_mean(rounds.monitor), "pooled_" + rounds.monitor,
+                           rounds.monitor, name_of_mean(rounds.monitor)}) {
     if (const auto found = figures.metrics.find(name); found != figures.metrics.end())
       return found->second;
   }

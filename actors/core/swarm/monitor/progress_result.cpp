@@ -9,6 +9,7 @@
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/jury/defence.hpp"
 #include "actors/core/plan/board_gateway.hpp"
+#include "actors/core/plan/metric_pooling.hpp"
 #include "actors/core/plan/monitored_figure.hpp"
 #include "actors/core/plan/personal_history_driver.hpp"
 #include "actors/core/plan/registry.hpp"
@@ -156,7 +157,7 @@ void progress::decide_on_pooled(round_report& report) {
   if (agreement_->follows_root()) return;
   const auto& rounds = plan_->options.rounds;
   const std::string second =
-      "pooled_" + (monitors_own_metric(rounds) ? rounds.monitor : "accuracy");
+      "pooled_" + (monitors_own_metric(rounds) ? name_of_mean(rounds.monitor) : "accuracy");
   const auto present = agreement_->pooled(report.round, false);
   for (const auto& [name, value] :
        {std::pair(std::string("pooled_loss"), present.loss), std::pair(second, present.accuracy)}) {
