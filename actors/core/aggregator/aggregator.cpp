@@ -365,6 +365,7 @@ void aggregator::report(std::size_t accepted, double score, effects& out, std::s
   r.failure = std::move(failure);
   r.senders = buckets_ ? answered_ : jury_.take_senders();
   r.trained_in = jury_.take_trained_in();
+  r.stand_ins = jury_.take_stand_ins();
   r.missing = jury_.spared_last().take();
   save_into(r);
   if (!parent_ && plan_->evaluated(number_) && !model_.empty()) {

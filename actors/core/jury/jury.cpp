@@ -100,6 +100,11 @@ void jury::note(std::span<const refused_proposal> refused, const round& closing)
     tally->count_round(closing.number(), answered,
                        waits ? closing.missing() : std::vector<messages::node_id>());
   }
+  if (const auto boards = plan_->options.radio.agents.size(); boards > 0) {
+    stand_ins_ = static_cast<std::uint32_t>(std::ranges::count_if(
+        closing.contributions(),
+        [boards](const auto& one) { return one.sender.value < boards && one.samples.value == 0; }));
+  }
   if (plan_->agreement && plan_->home) {
     const auto rounds = closing.rounds_of_updates();
     auto of = rounds.begin();

@@ -110,6 +110,8 @@ class jury {
   std::vector<messages::node_id> take_senders() { return senders_.take(); }
   /// As `member_report::trained_in`, for `take_senders`.
   std::vector<messages::round_number> take_trained_in() { return trained_in_.take(); }
+  /// As `member_report::stand_ins`, of the round that `note` last saw.
+  std::uint32_t take_stand_ins() { return std::exchange(stand_ins_, 0); }
 
   /// `model`, followed by the moments and the reputations. All are numbers, so that the states of
   /// several members have a coordinate-wise median.
@@ -135,6 +137,7 @@ class jury {
   aggregation::rule& rule_of(messages::round_number round);
 
   messages::node_id self_;
+  std::uint32_t stand_ins_ = 0;
   std::shared_ptr<const plan> plan_;
   std::shared_ptr<const rule_in_force> in_force_;
   std::unique_ptr<aggregation::rule> rule_;

@@ -312,6 +312,7 @@ void node::report_closed(effects& out, std::size_t accepted, std::string failure
   r.held_for_liars = held_for_liars_;
   r.senders = jury_->take_senders();
   r.trained_in = jury_->take_trained_in();
+  r.stand_ins = jury_->take_stand_ins();
   if (repeats() && number_.value + 1 < recovery_->repeats_until.value)
     r.repeats_until = recovery_->repeats_until;
   r.missing = jury_->spared_last().take();

@@ -105,6 +105,13 @@ struct member_report {
   bool is_fetched = false;  ///< The root has not computed this round, but taken it from the nodes.
   masked_update masked = masked_update::none;   ///< With closed.
   std::shared_ptr<const search_step> search{};  ///< A shared search takes no snapshots.
+  /// Of `accepted`: those that stood in for a board without an update. Not in snapshots.
+  std::uint32_t stand_ins = 0;
+
+  /// Those of `accepted` that are real updates.
+  [[nodiscard]] std::uint64_t updates() const {
+    return accepted > stand_ins ? accepted - stand_ins : 0;
+  }
 
   static auto saved_fields(auto& self) {
     return std::tie(self.member, self.round, self.what, self.accepted, self.bytes, self.worked,

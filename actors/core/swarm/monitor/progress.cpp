@@ -95,13 +95,13 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
   note_silent(report, r);
   if (r != nullptr) {
     r->worked += report.worked;
-    if (!tree() || !node) r->used += report.accepted - std::min(excluded, report.accepted);
+    if (!tree() || !node) r->used += report.updates() - std::min(excluded, report.updates());
     if (!plan_->lies(report.member)) r->shares.add(report, *plan_->graph);
     if (report.what == member_report::kind::away) {
       ++r->away;
     } else if (!tree() || root) {
       ++r->reports;
-      r->accepted += report.accepted;
+      r->accepted += report.updates();
       if (!report.failure.empty() && (node || root)) {
         ++r->failed;
         r->failure = report.failure;
