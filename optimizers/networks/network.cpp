@@ -226,6 +226,20 @@ std::vector<float> network::predict(std::span<const float> parameters,
   return out;
 }
 
+std::vector<float> network::predict_all_targets(std::span<const float> parameters,
+                                                const batch& examples) const {
+  if (!reads_text()) return predict(parameters, examples);
+  std::vector<float> out;
+  out.reserve(examples.size() * places_);
+  ask(parameters, examples, [&](std::span<float> said, const batch& some) {
+    for (std::size_t i = 0; i < some.size() * places_; ++i) {
+      const auto one = said.subspan(i * outputs_, outputs_);
+      out.push_back(static_cast<float>(std::ranges::max_element(one) - one.begin()));
+    }
+  });
+  return out;
+}
+
 std::vector<float> network::probabilities(std::span<const float> parameters,
                                           const batch& examples) const {
   std::vector<float> out;

@@ -39,6 +39,8 @@ class network final : public model, public predictor {
                                            const batch& examples) const override;
   [[nodiscard]] std::vector<float> probabilities(std::span<const float> parameters,
                                                  const batch& examples) const override;
+  [[nodiscard]] std::vector<float> predict_all_targets(std::span<const float> parameters,
+                                                       const batch& examples) const override;
   [[nodiscard]] std::size_t targets_per_example() const override { return places_; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
 

@@ -50,6 +50,12 @@ class forwarding_model : public model, public predictor {
     if (answers_ == nullptr) return {};
     return answers_->probabilities(parameters, examples);
   }
+  [[nodiscard]] std::vector<float> predict_all_targets(std::span<const float> parameters,
+                                                       const batch& examples) const override {
+    if (answers_ == nullptr) return {};
+    if (answers_->targets_per_example() == 1) return predict(parameters, examples);
+    return answers_->predict_all_targets(parameters, examples);
+  }
   [[nodiscard]] std::size_t targets_per_example() const override {
     return answers_ == nullptr ? 1 : answers_->targets_per_example();
   }

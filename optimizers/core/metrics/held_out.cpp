@@ -112,6 +112,18 @@ held_out_figures::member judge_member(const std::string& name, std::span<const f
   return out;
 }
 
+/// At each place of a text, the next token is the target.
+std::vector<float> all_targets_of(const batch& examples, std::size_t each) {
+  std::vector<float> targets;
+  targets.reserve(examples.size() * each);
+  for (std::size_t i = 0; i < examples.size(); ++i) {
+    const auto later = examples.slice(i, 1).inputs.last(each - 1);
+    targets.insert(targets.end(), later.begin(), later.end());
+    targets.push_back(examples.targets[i]);
+  }
+  return targets;
+}
+
 }  // namespace
 
 std::shared_ptr<const held_out_figures> look_into(
@@ -123,17 +135,19 @@ std::shared_ptr<const held_out_figures> look_into(
   const auto* sayer = dynamic_cast<const predictor*>(&learned);
   if (sayer == nullptr) return nullptr;
   const std::size_t n = examples_max == 0 ? test->size() : std::min(examples_max, test->size());
-  const auto truth = std::span(test->targets).first(n);
-  const batch examples{std::span(test->inputs).first(n * test->features), truth};
-  const auto said = sayer->predict(parameters.values(), examples);
+  const batch examples{std::span(test->inputs).first(n * test->features),
+                       std::span(test->targets).first(n)};
+  const auto said = sayer->predict_all_targets(parameters.values(), examples);
   if (said.empty()) return nullptr;
+  const std::size_t each = said.size() / n;
+  const auto truth = all_targets_of(examples, each);
   auto out = std::make_shared<held_out_figures>();
-  out->examples = n;
+  out->examples = truth.size();
   if (test->classes > 0) {
     count_classes(*test, truth, said, *out);
     out->positive = threshold ? threshold->positive : rarest_held_out(*out);
     out->threshold = threshold ? double{threshold->probability} : 0;
-    if (test->classes <= held_out_figures::confusion_classes_max) {
+    if (each == 1 && test->classes <= held_out_figures::confusion_classes_max) {
       rank_classes(truth, sayer->probabilities(parameters.values(), examples), *out);
     }
   } else {
@@ -143,18 +157,11 @@ std::shared_ptr<const held_out_figures> look_into(
   for (const auto& one : members) {
     if (one.train + one.test == 0) continue;  // it is in another process
     const std::size_t count = std::min(one.test, n - from);
-    auto member =
-        judge_member(one.name, truth.subspan(from, count), std::span(said).subspan(from, count),
-                     test->classes > 0, double{scaled.factor});
-    if (count > 0) {
-      const auto scored = learned.evaluate(parameters.values(), examples.slice(from, count));
-      member.loss = scored.loss;
-      if (const auto tokens = sayer->targets_per_example(); tokens > 1 && test->classes > 0) {
-        member.examples = count * tokens;
-        member.right = static_cast<std::uint64_t>(
-            std::llround(scored.accuracy * static_cast<double>(member.examples)));
-      }
-    }
+    auto member = judge_member(one.name, std::span(truth).subspan(from * each, count * each),
+                               std::span(said).subspan(from * each, count * each),
+                               test->classes > 0, double{scaled.factor});
+    if (count > 0)
+      member.loss = learned.evaluate(parameters.values(), examples.slice(from, count)).loss;
     out->members.push_back(std::move(member));
     from += count;
   }

@@ -147,6 +147,12 @@ std::vector<float> partial_model::predict(std::span<const float> parameters,
   return answers_->predict(completed(*this, parameters).values(), examples);
 }
 
+std::vector<float> partial_model::predict_all_targets(std::span<const float> parameters,
+                                                      const batch& examples) const {
+  if (answers_ == nullptr) return {};
+  return answers_->predict_all_targets(completed(*this, parameters).values(), examples);
+}
+
 std::vector<float> partial_model::probabilities(std::span<const float> parameters,
                                                 const batch& examples) const {
   if (answers_ == nullptr) return {};

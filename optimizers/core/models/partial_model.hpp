@@ -51,6 +51,8 @@ class partial_model final : public model, public predictor {
                                            const batch& examples) const override;
   [[nodiscard]] std::vector<float> probabilities(std::span<const float> parameters,
                                                  const batch& examples) const override;
+  [[nodiscard]] std::vector<float> predict_all_targets(std::span<const float> parameters,
+                                                       const batch& examples) const override;
   [[nodiscard]] std::size_t targets_per_example() const override {
     return answers_ == nullptr ? 1 : answers_->targets_per_example();
   }

@@ -24,6 +24,11 @@ class predictor {
   /// How many targets of one example `model::evaluate` scores: for a model of text, each token.
   /// `predict` gives only the last.
   [[nodiscard]] virtual std::size_t targets_per_example() const { return 1; }
+  /// As `predict`, for all of these targets. Shape: size × targets_per_example.
+  [[nodiscard]] virtual std::vector<float> predict_all_targets(std::span<const float> parameters,
+                                                               const batch& examples) const {
+    return predict(parameters, examples);
+  }
 };
 
 }  // namespace starling::optimizers
