@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "actors/core/task/held_out_rule.hpp"
 #include "actors/core/task/learning.hpp"
 #include "actors/core/task/pretrained_task.hpp"
 #include "actors/core/task/rare_classes.hpp"
@@ -110,7 +111,7 @@ result<own_data, optimizers::data_error> read_examples(const host_options& here,
                                                        const swarm_options& o,
                                                        const host_settings& settings) {
   const auto path = own.empty() ? data_of(here, *optimizers::path_of(o.data)) : own;
-  const auto seed = optimizers::split_seed(o.seed, path, o.split_by_file_name);
+  const auto seed = optimizers::split_seed(reading_seed(o), path, o.split_by_file_name);
   auto read = optimizers::read_own_examples(
       here.name, optimizers::at_path(data_options_of(o), path), seed, o.split_by_file_name,
       settings.smallest_cell, {settings.shared_inputs, settings.shared_classes});

@@ -271,7 +271,10 @@ std::function<std::vector<std::uint32_t>()> stage::batches_for(const stage_task&
     const auto all = of_->made.held_out;
     std::vector<std::uint32_t> rows(
         o.evaluation.samples == 0 ? all : std::min(all, o.evaluation.samples));
-    std::iota(rows.begin(), rows.end(), 0U);
+    for (std::size_t k = 0; k < rows.size(); ++k) {
+      const auto spread = (2 * k + 1) * all / (2 * rows.size());
+      rows[k] = static_cast<std::uint32_t>(o.held_out.is_stored_run ? k : spread);
+    }
     return [rows]() mutable { return std::exchange(rows, {}); };
   }
   if (!o.split.train) return [] { return std::vector<std::uint32_t>(); };

@@ -32,7 +32,7 @@ struct loader {
   auto operator()(const starling::dataset::npy& o) const { return load_npy(o, seed); }
   auto operator()(const starling::dataset::npz& o) const { return load_npz(o, seed); }
   auto operator()(const starling::dataset::pictures& o) const { return load_pictures(o, seed); }
-  auto operator()(const starling::dataset::text& o) const { return load_text(o); }
+  auto operator()(const starling::dataset::text& o) const { return load_text(o, seed); }
   auto operator()(const starling::dataset::sentences& o) const { return load_sentences(o, seed); }
 };
 

@@ -198,10 +198,10 @@ bool has_other_rows(const checkpoint& from, const optimizers::dataset& train) {
 
 void keep_held_out_rows(plan& run, optimizers::data_split& data, const checkpoint* from) {
   const auto& o = run.options;
-  // A private run and a typed schema hold out a row by its content alone.
-  if (!data.test || data.schema || o.privacy.enabled() ||
-      (!o.checkpoint.enabled() && from == nullptr))
-    return;
+  // These hold out a row by its content alone.
+  const bool is_by_content =
+      data.schema || o.privacy.enabled() || (data.is_split_by_hash && !o.held_out.is_stored_run);
+  if (!data.test || is_by_content || (!o.checkpoint.enabled() && from == nullptr)) return;
   const bool has_test_file =
       std::holds_alternative<dataset::idx>(o.data) || std::holds_alternative<dataset::npz>(o.data);
   if (from != nullptr && from->notes.contains(steps_note)) {

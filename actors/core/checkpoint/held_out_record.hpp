@@ -3,8 +3,8 @@
 #include "actors/core/plan/plan.hpp"
 #include "optimizers/core/data/dataset.hpp"
 
-// The split into training and held-out rows is drawn from their number. So a checkpoint records a
-// fingerprint of each held-out row, which does not depend on the scaling. After a change of the
+// Where the split into training and held-out rows is drawn from their number, a checkpoint records
+// a fingerprint of each held-out row, which does not depend on the scaling. After a change of the
 // data only those rows are held out; a row that is not recognised is trained on.
 
 namespace starling::actors {

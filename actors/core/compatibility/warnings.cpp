@@ -54,17 +54,6 @@ bool adversaries_answer_late(facts f) {
   return !virtual_time.holds(f) || (hierarchy.holds(f) && f.run.eavesdropper);
 }
 
-/// A host with data of its own evaluates only those.
-bool evaluates_several_sites(facts f) {
-  if (!f.context.site_data) return false;
-  const auto& hosts = f.options.hosts.list;
-  const auto* path = optimizers::path_of(f.options.data);
-  const bool by_host =
-      std::ranges::any_of(hosts, [](const auto& host) { return !host.data.empty(); }) ||
-      (path != nullptr && path->string().find(optimizers::host_mark) != std::string::npos);
-  return by_host ? hosts.size() > 1 && !as_host.holds(f) : f.options.nodes > 1;
-}
-
 void warn_of_data(warning_rows& rows) {
   rows.push_back({{"data.given"},
                   {"data.scale other than given",
@@ -73,15 +62,6 @@ void warn_of_data(warning_rows& rows) {
                      return table != nullptr && table->scale != dataset::scaling::given;
                    }},
                   "set data.scale: given to scale by these values"});
-  rows.push_back({{"evaluation.samples", [](facts f) { return f.options.evaluation.samples > 0; }},
-                  {"the files of several sites in one process", evaluates_several_sites},
-                  "evaluation.samples takes the first held-out rows, one site after the other, so "
-                  "the swarm's figures may leave out the later sites; set it to 0 to evaluate all",
-                  {},
-                  [](facts, conflict& found) {
-                    found.reason_names_setting = true;
-                    return true;
-                  }});
 }
 
 bool script_has_table(facts f) {

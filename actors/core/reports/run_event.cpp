@@ -132,7 +132,7 @@ constexpr auto cause_texts = std::to_array<cause_text>({
      "the starting model may have been trained on rows that are held out now, so the figures may "
      "be too good"},
     {run_cause::undeclared_missing_code, "undeclared_missing_code",
-     "a column has a usual code for missing values, such as -9, which counts as a number"},
+     "a column has a usual code for missing values, such as -9, which is not declared"},
 });
 
 constexpr auto causes_in_order = [] {

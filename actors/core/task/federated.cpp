@@ -168,17 +168,14 @@ void add_validation(prepared& out) {
   if (!test || test->size() == 0) {
     throw invalid_swarm("aggregation.by_loss.drop", "the aggregator needs held-out examples");
   }
-  // Where results are measured on the first ones, those have no say in who is believed.
-  const std::size_t first =
-      !out.validation && o.evaluation.samples < test->size() ? o.evaluation.samples : 0;
-  out.run.validation = [test, first, learned = out.learned,
+  out.run.validation = [test, learned = out.learned,
                         count = o.aggregation.by_loss.examples](std::uint64_t seed) {
     messages::random_source random(seed);
     auto drawn = std::make_shared<optimizers::dataset>();
     drawn->features = test->features;
-    const std::size_t there = test->size() - first;
+    const std::size_t there = test->size();
     for (std::size_t k = 0; k < std::min(count, there); ++k) {
-      const std::size_t i = first + (count < there ? random.below(there) : k);
+      const std::size_t i = count < there ? random.below(there) : k;
       drawn->inputs.insert(drawn->inputs.end(), test->input(i).begin(), test->input(i).end());
       drawn->targets.push_back(test->targets[i]);
     }

@@ -10,6 +10,7 @@
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/federated.hpp"
+#include "actors/core/task/held_out_rule.hpp"
 #include "actors/core/task/pretrained_task.hpp"
 #include "actors/core/task/rare_classes.hpp"
 #include "actors/core/task/training_alone.hpp"
@@ -17,6 +18,7 @@
 #include "aggregation/catalogue/attacks.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/member_paths.hpp"
+#include "optimizers/core/data/missing_code.hpp"
 #include "optimizers/core/data/partition.hpp"
 #include "optimizers/core/data/split.hpp"
 #include "optimizers/core/data/typed_schema.hpp"
@@ -124,8 +126,8 @@ optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) tr
   const auto& load_sites = optimizers::modules().load_sites;
   auto loaded = o.privacy.enabled() ? modules().load_private_data(o, tables)
                 : tables.empty()
-                    ? optimizers::load(data_options_of(o), o.seed)
-                    : load_sites(tables, data_options_of(o), o.seed, o.split_by_file_name);
+                    ? optimizers::load(data_options_of(o), reading_seed(o))
+                    : load_sites(tables, data_options_of(o), reading_seed(o), o.split_by_file_name);
   if (!loaded)
     throw invalid_swarm("data", optimizers::to_string(loaded.error()), loaded.error().why);
   return *std::move(loaded);
@@ -138,6 +140,14 @@ optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) tr
                       (path != nullptr ? path->string() + ": " : "") +
                           "loading needs more memory than the " + available.available_text(),
                       {run_cause::out_of_memory});
+}
+
+void reject_missing_codes(const optimizers::data_split& data, const plug_ins& own) {
+  if (own.resumed) return;  // its model has learned from these numbers
+  if (const auto* found = optimizers::find_missing_code(data.causes))
+    throw invalid_swarm("data",
+                        found->first + optimizers::missing_code_hint(found->second.subject, false),
+                        found->second);
 }
 
 std::shared_ptr<const optimizers::model> model_for(const swarm_options& o, const plug_ins& own,
@@ -248,12 +258,13 @@ void add_learners(prepared& out, const plug_ins& own) {
   auto& run = out.run;
   const auto& o = run.options;
   out.data = load_data(o, own);
+  reject_missing_codes(out.data, own);
   note_schema(run, out.data);
   keep_held_out_rows(run, out.data, own.resumed.get());
   split_off_validation(out);
   out.learned = model_for(o, own, out.data);
   if (own.device) out.data.remarks.push_back("large products go to " + own.device->name());
-  const auto& data = out.data;
+  const auto data = evaluated_part(out.data, o);
   auto divided = divide(data, run);
   for (const auto& share : divided) out.shares.push_back(share.size());
 

@@ -32,4 +32,7 @@ std::optional<strategy::gradient> gradient_strategy(const swarm_options& o);
 /// Loads the data, divides it, and plans a learner for each node.
 void add_learners(prepared& out, const plug_ins& own);
 
+/// Throws: invalid_swarm if a new run would learn from an undeclared code for missing values.
+void reject_missing_codes(const optimizers::data_split& data, const plug_ins& own);
+
 }  // namespace starling::actors

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "actors/core/plan/rule_schedule.hpp"
+#include "actors/core/task/held_out_rule.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "optimizers/registry.hpp"
 
@@ -28,6 +29,12 @@ dataset::options data_options_of(const swarm_options& o) {
                   ? optimizers::modules().with_model_tokenizer(o.data, o.model)
                   : o.data;
   if (auto* table = std::get_if<dataset::csv>(&data)) table->liars = doubted_claims(o);
+  std::visit(
+      [&o](auto& kind) {
+        if constexpr (requires { kind.by_position; })
+          kind.by_position = kind.by_position || splits_by_position(o);
+      },
+      data);
   const auto* text = std::get_if<dataset::text>(&data);
   if (text == nullptr || text->tokenizer.empty()) return data;
   if (text->vocabulary != dataset::text().vocabulary) {

@@ -11,8 +11,10 @@
 
 #include "actors/program/roles/noisy_sums_driver.hpp"
 #include "actors/program/roles/saved_values.hpp"
+#include "messages/types/attributed_error.hpp"
 #include "messages/types/content_hash.hpp"
 #include "messages/types/random.hpp"
+#include "optimizers/core/data/missing_code.hpp"
 #include "optimizers/onnx/stage/withholding.hpp"
 #include "optimizers/programs/graph/data_calls.hpp"
 
@@ -91,6 +93,12 @@ void data_source::load(const component_context& context) {
   }
   if (!is_complete) {
     throw std::runtime_error("the data source has not returned the requested columns");
+  }
+  // No row may stop a private program.
+  if (const auto* code = optimizers::find_missing_code(loaded_.causes);
+      code != nullptr && !is_private_) {
+    throw attributed_error<std::invalid_argument>(
+        code->second, code->first + optimizers::missing_code_hint(code->second.subject, true));
   }
   if (!is_private_) remark_on_columns(context);
   drop_rows(required);

@@ -7,6 +7,7 @@
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/learning.hpp"
+#include "actors/core/task/validation_split.hpp"
 #include "actors/workloads/search/guarded_objective_driver.hpp"
 #include "actors/workloads/search/searchers.hpp"
 #include "messages/text/number_format.hpp"
@@ -196,9 +197,10 @@ std::shared_ptr<const optimizers::objective> objective_of(prepared& out, const p
   const auto& o = out.run.options;
   if (const auto* loss = std::get_if<objective::training_loss>(&o.objective)) {
     out.data = load_data(o, own);
+    reject_missing_codes(out.data, own);
     note_schema(out.run, out.data);
     out.learned = model_for(o, own, out.data);
-    const auto& data = out.data;
+    const auto data = evaluated_part(out.data, o);
     out.run.evaluate =
         [test = optimizers::test_evaluator(out.learned, data.test, o.evaluation.samples)](
             const messages::tensor& point) { return test(optimizers::in_float32(point)); };

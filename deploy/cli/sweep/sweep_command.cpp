@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <system_error>
+#include <variant>
 #include <vector>
 
 #include <CLI/Config.hpp>
@@ -209,6 +210,9 @@ int sweep_over(const sweep_arguments& a) {
   std::error_code error;
   settings.program = fs::read_symlink("/proc/self/exe", error).string();
   settings.words = words_for_all(a, settings.jobs);
+  // The examples that rank the runs must not be those of their figures.
+  if (!std::holds_alternative<dataset::digits>(first.data) && !first.evaluation.validate)
+    settings.words.insert(settings.words.end(), {"--set", "evaluation.validate=true"});
   settings.folder = fs::absolute(folder);
   settings.own_files = own_files(first);
   settings.interrupt = &asked_to_end();

@@ -163,8 +163,16 @@ std::vector<key> operation_keys() {
                [](auto& o) { return &o.evaluation.every; }));
   all.push_back(make_key({"evaluation.samples", set_by::anybody, hold::free, scope::training},
                          whole<std::size_t>(0, count_max),
-                         "Evaluate on the first this many examples of the test set. 0 uses all.",
+                         "Evaluate on so many held-out examples, in which each site and class has "
+                         "its share. 0 uses all.",
                          [](auto& o) { return &o.evaluation.samples; }));
+  all.push_back(
+      make_key({"evaluation.validate", set_by::request, hold::free, scope::training},
+               or_word(flag(), "auto", "auto, true, false"),
+               "Where there are no validation rows, half of the held-out examples judge the "
+               "rounds, and the others give the final figures. `auto` does so with patience or a "
+               "goal, if Starling has held out the arrays, images or texts.",
+               [](auto& o) { return &o.evaluation.validate; }));
   all.push_back(make_key({"evaluation.alone", set_by::anybody, hold::free, scope::training}, flag(),
                          "After the run, each node trains for as many rounds on its own data "
                          "alone. The report shows both models' figures at each node.",

@@ -30,14 +30,14 @@ struct column {
 
 std::vector<column> columns_of(const sweep& s, std::size_t key) {
   std::vector<column> all;
+  const bool by_validation = has_validation(s);
   const auto figures = figure_names_of(s);
   for (const auto& value : s.over[key].values) {
     all.push_back({printable(value), {}});
     for (const auto& run : s.runs) {
       if (run.values[key] != value || !run.found) continue;
-      if (std::isfinite(run.found->result.loss)) {
-        all.back().losses.push_back(run.found->result.loss);
-      }
+      const double loss = ranking_loss(run, by_validation);
+      if (std::isfinite(loss)) all.back().losses.push_back(loss);
     }
     std::ranges::sort(all.back().losses);
     for (double& loss : all.back().losses) loss = figures.shown(loss);
@@ -142,15 +142,17 @@ std::string curves(const sweep& s) {
   return runs.size() < 2 ? "" : comparison_figure(runs, "The best runs", names);
 }
 
-std::string row_of(const sweep_run& run) {
+std::string row_of(const sweep_run& run, bool by_validation) {
   std::string out = "<tr>";
   const auto cell = [&out](const std::string& text) { out += "<td>" + text + "</td>"; };
   for (const auto& value : run.values) cell(escaped(printable(value)));
   if (!run.found) {
-    out += "<td colspan=\"4\">" + escaped(printable(run.why.empty() ? "did not run" : run.why));
+    out += by_validation ? "<td colspan=\"5\">" : "<td colspan=\"4\">";
+    out += escaped(printable(run.why.empty() ? "did not run" : run.why));
     return out + "</td><td></td></tr>\n";
   }
   const run_result& r = run.found->result;
+  if (by_validation) cell(escaped(describe(measure::real, ranking_loss(run, true))));
   cell(escaped(describe(measure::real, figure_names_of(r).shown(r.loss))));
   cell(escaped(describe(measure::fraction, r.accuracy)));
   cell(grouped(r.rounds) + (r.succeeded() ? "" : ", " + std::string(to_string(r.stopped_by))));
@@ -163,14 +165,18 @@ std::string table(const sweep& s) {
   std::string out = "<div class=\"scroll\"><table class=\"audit\"><thead><tr>";
   for (const auto& name : short_names(s.over)) out += "<th>" + escaped(printable(name)) + "</th>";
   const auto figures = figure_names_of(s);
+  const bool by_validation = has_validation(s);
+  if (by_validation) out += "<th>validation loss</th>";
   for (const char* head :
        {figures.loss.c_str(), figures.accuracy.c_str(), "rounds", "time", "report"}) {
     out += std::string("<th>") + head + "</th>";
   }
   out += "</tr></thead><tbody>\n";
-  for (const auto i : best_first(s)) out += row_of(s.runs[i]);
-  return figure_block("All runs", "Best first, by the " + figures.loss + " on held-out data.", "",
-                      out + "</tbody></table></div>", "wide");
+  for (const auto i : best_first(s)) out += row_of(s.runs[i], by_validation);
+  return figure_block("All runs",
+                      "Best first, by the " + figures.loss +
+                          (by_validation ? " on validation data." : " on held-out data."),
+                      "", out + "</tbody></table></div>", "wide");
 }
 
 std::string header(const sweep& s) {

@@ -41,7 +41,12 @@ struct figure_names {
 figure_names figure_names_of(const run_result& result);
 figure_names figure_names_of(const sweep& s);
 
-/// Places in `runs`: the least loss first; then those without one, in their order.
+/// Whether every run with a result has measured its model on validation examples.
+bool has_validation(const sweep& s);
+/// The loss by which a run is ranked: on validation examples if `has_validation`. NaN: it has none.
+double ranking_loss(const sweep_run& run, bool by_validation);
+
+/// Places in `runs`: the least `ranking_loss` first; then those without one, in their order.
 std::vector<std::size_t> best_first(const sweep& s);
 
 /// What was varied, loss, accuracy, rounds and seconds, as a table for people, best first.

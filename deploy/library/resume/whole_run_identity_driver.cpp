@@ -8,6 +8,7 @@
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "actors/core/task/held_out_rule.hpp"
 #include "deploy/library/state/model_fingerprints.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/state/unfinished_run.hpp"
@@ -58,6 +59,7 @@ void whole_run::identify_run() {
       return part->whole_of(model);
     };
   run.checkpoint_notes["nonce"] = terms.nonce;
+  run.checkpoint_notes[actors::held_out_rule_note] = actors::held_out_rule_text(options_);
   if (auto text = fingerprints_.text(); !text.empty())
     run.checkpoint_notes[fingerprints_note] = std::move(text);
   if (!own_.fingerprints.empty())

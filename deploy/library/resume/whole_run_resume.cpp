@@ -1,6 +1,7 @@
 #include <span>
 #include <system_error>
 #include <utility>
+#include <variant>
 
 #include "actors/core/checkpoint/last_result.hpp"
 #include "actors/core/checkpoint/live_changes.hpp"
@@ -9,6 +10,7 @@
 #include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
 #include "actors/core/identity/run_identity.hpp"
+#include "actors/core/task/held_out_rule.hpp"
 #include "deploy/config/table_defaults.hpp"
 #include "deploy/library/service/registry.hpp"
 #include "deploy/library/state/first_data.hpp"
@@ -120,6 +122,9 @@ data_names whole_run::resume(actors::plug_ins& own) {
   data_names recorded;
   if (!options_.program.enabled() && !own.program && !options_.split.enabled())
     find_own_checkpoint();
+  if (wishes_.start_from && !std::holds_alternative<dataset::csv>(options_.data) &&
+      !std::holds_alternative<dataset::digits>(options_.data))
+    options_.held_out = actors::held_out_of_model(modules().notes_of_model(*wishes_.start_from));
   if (!wishes_.resume) return recorded;
   if (std::error_code missing; is_directory(*wishes_.resume, missing)) {
     throw invalid_swarm("--resume",
@@ -195,6 +200,7 @@ void whole_run::continue_from(actors::checkpoint saved, const data_names& record
   if (wishes_.host && options_.checkpoint.automatic) wishes_.host->notices = notices_in(saved);
   if (wishes_.completes_report && saved.round.value == options_.rounds.max)
     saved.notes[actors::result_wanted_note] = "true";
+  options_.held_out = actors::held_out_of_checkpoint(saved.notes);
   own.resumed = std::make_shared<const actors::checkpoint>(std::move(saved));
   adopt_reader(actors::saved_reader(*own.resumed, options_.program.enabled() || own.program));
   adopt_schema(own.resumed->notes, "--resume", options_, wishes_);
@@ -206,10 +212,10 @@ std::string whole_run::compare_inputs(const actors::checkpoint& saved) const {
   if (!change) return {};
   const auto text = *change + " since round " + std::to_string(saved.round.value);
   if (options_.has_shared_search()) {
-    tell(run_news::kind::warning,
-         *change + " since the checkpoint, whose values are kept; to begin anew, delete it",
-         {run_cause::code_warning});
-    return {};
+    return *change + " since the checkpoint, whose values no longer hold" +
+           (wishes_.restart_if_changed
+                ? ""
+                : "\nhint: delete the checkpoint to begin anew, or undo the change to continue");
   }
   if (saved.round.value >= options_.rounds.max) return text + ", which was the last";
   if (!options_.script.enabled()) return {};  // the run compares the rows that it reads itself

@@ -9,6 +9,7 @@
 
 #include "deploy/library/earlier/replaced_inputs.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/library/state/objective_code_driver.hpp"
 #include "deploy/library/state/script_code.hpp"
 #include "messages/types/content_hash.hpp"
 
@@ -95,10 +96,11 @@ std::vector<fs::path> data_of_process(swarm_options options, const process_files
 }  // namespace
 
 std::string input_fingerprints::text() const {
-  if (script.empty() && data.empty()) return {};
+  if (script.empty() && data.empty() && program.empty()) return {};
   auto lines = std::string(fingerprints_format) + "\nkey " + key + '\n';
   if (!script.empty()) lines += "script " + script + '\n';
   if (!data.empty()) lines += "data " + data + '\n';
+  if (!program.empty()) lines += "program " + program + '\n';
   return lines;
 }
 
@@ -110,6 +112,7 @@ input_fingerprints input_fingerprints::read(std::string_view text) {
     if (name == "key") found.key = value;
     if (name == "script") found.script = value;
     if (name == "data") found.data = value;
+    if (name == "program") found.program = value;
   }
   return found;
 }
@@ -121,7 +124,8 @@ std::optional<std::string> input_fingerprints::change_since(
            this->*part != earlier.*part;
   };
   const bool has_other_data = differs(&input_fingerprints::data);
-  if (differs(&input_fingerprints::script))
+  if (differs(&input_fingerprints::program)) return "the objective's program has changed";
+  if ((program.empty() || earlier.program.empty()) && differs(&input_fingerprints::script))
     return has_other_data ? "the script and the data have changed" : "the script has changed";
   return has_other_data ? std::optional<std::string>("the data has changed") : std::nullopt;
 }
@@ -153,6 +157,9 @@ input_fingerprints fingerprint_inputs(const swarm_options& options, const proces
       for (const auto& file : code_of_program(word)) code.add(word.parent_path() / file);
     }
     now.script = code.digest();
+    file_hasher whole(keyed, {});
+    for (const auto& file : code_of_command(program->command)) whole.add(file);
+    now.program = whole.digest();
   }
   const bool is_sensitive = options.privacy.enabled() || !own.host.empty();
   if (is_sensitive && !has_key) return now;

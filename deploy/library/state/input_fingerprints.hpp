@@ -20,6 +20,9 @@ struct input_fingerprints {
   std::string key{};     ///< Identifies the key: only hashes under one key can be compared.
   std::string script{};  ///< With what it imports from its folder. Empty: there is none.
   std::string data{};    ///< Empty: it reads no files, or they may not be hashed without a key.
+  /// The code of `objective.command`. Where both have it, it is compared in place of `script`,
+  /// which has only the first two words.
+  std::string program{};
 
   /// As docs/reference/commands/run-directory.md describes it; empty if there is nothing to tell.
   [[nodiscard]] std::string text() const;

@@ -1,5 +1,6 @@
 #include "deploy/modules/inference/input_record.hpp"
 
+#include "actors/core/task/held_out_rule.hpp"
 #include "actors/core/task/learning.hpp"
 #include "deploy/library/extension/start_model.hpp"
 #include "deploy/library/service/registry.hpp"
@@ -44,11 +45,14 @@ void record_inputs(const swarm_options& options, const actors::plug_ins& own,
     report.inputs.merge(optimizers::policy_metadata(trained.shape()));
   }
   const auto& data = ready.data;
-  if (!ready.learned || !data.train || own.data) return;
+  if (!ready.learned || !data.train) return;
+  report.inputs[actors::held_out_rule_note] = actors::held_out_rule_text(options);
+  if (own.data) return;
   report.inputs.merge(optimizers::notes_on_inputs(unit_factors_of(options, *data.train, host), {}));
   report.inputs.merge(optimizers::notes_on_table_format(options.data));
   if (options.privacy.enabled()) return;  // the fingerprints are exact statistics of the rows
-  const auto splits = optimizers::held_out_splits(data, options.data, options.evaluation.samples);
+  const auto splits = optimizers::held_out_splits(data, options.data, options.evaluation.samples,
+                                                  options.held_out.is_stored_run);
   if (!splits.empty()) report.beside_model[optimizers::held_out_file_name] = to_json(splits);
 }
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <variant>
 
+#include "actors/core/task/validation_split.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/report/diagnosis/imbalance.hpp"
@@ -195,8 +196,9 @@ bool has_numeric_label(const optimizers::dataset& examples, const swarm_options&
 
 guessing guessing_of_quantity(const optimizers::data_split& data, const swarm_options& options) {
   const auto asked = options.evaluation.samples;
-  const auto targets = std::span(data.test->targets)
-                           .first(std::min(asked > 0 ? asked : SIZE_MAX, data.test->size()));
+  const auto test = actors::evaluated_part(data, options).test;
+  const auto targets =
+      std::span(test->targets).first(std::min(asked > 0 ? asked : SIZE_MAX, test->size()));
   const auto& trained = data.train->targets;
   guessing out{.examples = targets.size()};
   out.is_one_site = std::ranges::any_of(

@@ -101,6 +101,7 @@ struct data_split {
   std::shared_ptr<const table_summary> table{};  ///< Null unless the examples are rows of a table.
   /// A keyed hash has chosen `test` among arrays, pictures or texts.
   bool is_split_by_hash = false;
+  bool is_split_by_position = false;  ///< Of arrays or pictures: one more example moves them all.
 };
 
 /// A square in the last rows and columns of an image, by which a backdoor knows it.

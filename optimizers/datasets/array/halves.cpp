@@ -116,9 +116,10 @@ messages::result<data_split, data_error> make_halves(dataset train, std::optiona
     if (auto wrong = memory_error(train.name, train.inputs.size() * sizeof(float))) {
       return messages::failure{*std::move(wrong)};
     }
-    auto drawn = split(train, how.test_fraction, how.seed);
+    auto drawn = (how.by_position ? split : split_by_hash)(train, how.test_fraction, how.seed);
     if (!drawn) return drawn;
     halves = *std::move(drawn);
+    halves.is_split_by_position = how.by_position;
   }
   const auto& names = halves.train->class_names;
   if (!names.empty()) halves.remarks.push_back(listed(names));

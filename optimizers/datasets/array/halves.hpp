@@ -26,6 +26,7 @@ struct halving {
   std::uint64_t seed = 0;    ///< Draws who is held out.
   starling::dataset::scaling scale = starling::dataset::scaling::none;
   input_kind kind = input_kind::pixels;
+  bool by_position = false;  ///< `split` instead of `split_by_hash`.
 };
 
 /// Splits the examples where `test` is none, numbers the classes of both halves alike, and brings

@@ -158,7 +158,8 @@ result<data_split, data_error> load_npy(const starling::dataset::npy& options, s
   if (!inputs) return failure{inputs.error()};
   auto labels = read_npy(options.labels);
   if (!labels) return failure{labels.error()};
-  const halving how{options.test_fraction, seed, options.scale, kind_of(*inputs)};
+  const halving how{options.test_fraction, seed, options.scale, kind_of(*inputs),
+                    options.by_position};
   auto whole = examples_of(*std::move(inputs), *std::move(labels), options.regression);
   if (!whole) return failure{whole.error()};
   whole->name = options.inputs.stem().string();

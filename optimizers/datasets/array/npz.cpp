@@ -157,6 +157,7 @@ result<data_split, data_error> load_npz(const starling::dataset::npz& options, s
   const auto names = reader.choose(options.arrays);
   if (!names) return failure{names.error()};
   halving how{options.test_fraction, seed, options.scale};
+  how.by_position = options.by_position;
   std::optional<dataset> test;
   if (!names->test_inputs.empty()) {
     auto read =

@@ -334,8 +334,10 @@ result<column_values, data_error> column_table::view(
     }
     if (const auto fault = read_column(*loaded->second[i], request, choice, rows, reader(), i, out))
       return reject(*fault);
-    if (request.read_as != column_request::form::plain) continue;
-    if (const auto text = missing_code_warning(out.cells(i))) {
+    if (request.read_as != column_request::form::plain ||
+        has_no_missing_code(request.missing_codes))
+      continue;
+    if (const auto text = undeclared_missing_code(out.cells(i))) {
       out.remarks.push_back(attributed(out.causes,
                                        {run_cause::undeclared_missing_code, request.name},
                                        "column " + quoted_cell(request.name) + ": " + *text));

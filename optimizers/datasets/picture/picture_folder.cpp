@@ -269,8 +269,9 @@ result<data_split, data_error> load_pictures(const starling::dataset::pictures& 
     if (!read) return failure{read.error()};
     test = *std::move(read);
   }
-  auto halves = make_halves(*std::move(train), std::move(test),
-                            {options.test_fraction, seed, options.scale, input_kind::bytes});
+  auto halves = make_halves(
+      *std::move(train), std::move(test),
+      {options.test_fraction, seed, options.scale, input_kind::bytes, options.by_position});
   if (halves && !reader.remark().empty()) halves->remarks.push_back(reader.remark());
   return halves;
 }

@@ -134,6 +134,10 @@ data_split join_own_examples(std::vector<own_examples> all, const joint_schema& 
     half->classes = half->tokenizer ? half->tokenizer->size() : joint.schema.classes.size();
     half->class_names = joint.schema.classes;
   }
+  out.is_split_by_hash =
+      std::ranges::all_of(all, [](const auto& one) { return one.examples.is_split_by_hash; });
+  out.is_split_by_position =
+      std::ranges::any_of(all, [](const auto& one) { return one.examples.is_split_by_position; });
   out.scaling = all.front().examples.scaling;
   out.class_counts = joint.class_counts;
   out.remarks.insert(out.remarks.end(), joint.remarks.begin(), joint.remarks.end());

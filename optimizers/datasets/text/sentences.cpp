@@ -115,6 +115,7 @@ result<data_split, data_error> split_sentences(const dataset& all,
                                                std::uint64_t seed) {
   if (options.reader == reader_version::v3) {
     auto halves = split_by_row(all, options.test_fraction, seed);
+    halves.is_split_by_hash = true;
     // The hashes of a handful of rows may all fall on one side.
     if (halves.train->size() > 0 && halves.test->size() > 0) return halves;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <numeric>
+#include <string>
 #include <utility>
 
 #include "optimizers/core/data/missing_code.hpp"
@@ -141,6 +142,32 @@ class example_maker {
     return unlabelled;
   }
 
+  /// Only the numbers that the model gets count.
+  [[nodiscard]] std::optional<std::string> missing_code_in(const typed_table& table,
+                                                           std::size_t position) const {
+    const auto is_here = [&](const std::string& name) {
+      const auto found = find_column(table.names(), name);
+      return found && *found == position;
+    };
+    const auto numbers = table.source().all.columns[position]->numbers();
+    if (std::ranges::none_of(numbers, [](double x) { return x < 0; })) return std::nullopt;
+    const auto is_learned = [&](const schema_column& one) {
+      return (one.use == column_use::input || one.use == column_use::label) &&
+             one.type == column_type::number && is_here(one.name);
+    };
+    const auto is_settled = [&](const starling::dataset::variable& one) {
+      return has_no_missing_code(one.missing) && is_here(one.name);
+    };
+    if (std::ranges::none_of(schema_.columns, is_learned) ||
+        std::ranges::any_of(table.options().variables, is_settled))
+      return std::nullopt;
+    std::vector<double> used;
+    for (const auto row : table.rows()) {
+      if (row < numbers.size()) used.push_back(numbers[row]);
+    }
+    return undeclared_missing_code(used);
+  }
+
   void add_remarks(const typed_site& site, const table_encoder& encoder,
                    const std::vector<std::uint64_t>& unlabelled) {
     const auto& table = site.table;
@@ -159,8 +186,7 @@ class example_maker {
             .append("': ")
             .append(remark);
       const auto& name = table.names()[i];
-      const auto code = missing_code_warning(table.source().all.columns[i]->numbers());
-      if (code) {
+      if (const auto code = missing_code_in(table, i)) {
         remarks.push_back(attributed(out_.causes, {run_cause::undeclared_missing_code, name},
                                      (lead + "'").append(name).append("': ").append(*code)));
       }

@@ -1,6 +1,7 @@
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 
-#include "optimizers/core/data/table_summary.hpp"
+#include "optimizers/core/data/evaluation_sample.hpp"
+#include "optimizers/core/data/split.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -79,7 +80,7 @@ std::optional<held_out_split> split_from_json(const nlohmann::json& entry) {
 
 std::vector<held_out_split> held_out_splits(const data_split& data,
                                             const starling::dataset::options& options,
-                                            std::size_t samples_max) {
+                                            std::size_t samples_max, bool takes_first_rows) {
   if (!data.train || !data.test || std::holds_alternative<starling::dataset::digits>(options) ||
       std::holds_alternative<starling::dataset::text>(options)) {
     return {};
@@ -90,11 +91,15 @@ std::vector<held_out_split> held_out_splits(const data_split& data,
   std::size_t train_row = 0;
   std::size_t test_row = 0;
   std::size_t validation_row = 0;
+  const auto sample = sampled_test_rows(data, samples_max);
+  const auto validations = validation_sizes(data);
+  auto next_validation = validations.begin();
   for (const auto& site : sites) {
     if (site.train + site.test == 0) continue;  // it is in another process
     fingerprinted_rows rows;
     for (std::size_t i = 0; i < site.test; ++i, ++test_row) {
-      const bool evaluated = samples_max == 0 || test_row < samples_max;
+      const bool evaluated = takes_first_rows ? test_row < sample.size()
+                                              : std::ranges::binary_search(sample, test_row);
       rows.emplace_back(fingerprint_of_row(*data.test, test_row), evaluated ? 1 : 0);
     }
     if (!std::holds_alternative<starling::dataset::csv>(options) && !rows.empty()) {
@@ -105,8 +110,7 @@ std::vector<held_out_split> held_out_splits(const data_split& data,
     for (std::size_t i = 0; i < site.train; ++i, ++train_row) {
       rows.emplace_back(fingerprint_of_row(*data.train, train_row), 0);
     }
-    const auto validated =
-        data.validation && data.table ? data.table->validation_by_site.at(splits.size()) : 0;
+    const auto validated = next_validation != validations.end() ? *next_validation++ : 0;
     for (std::size_t i = 0; i < validated; ++i, ++validation_row)
       rows.emplace_back(fingerprint_of_row(*data.validation, validation_row), 0);
     splits.push_back(split_of_rows(site.name, std::move(rows)));

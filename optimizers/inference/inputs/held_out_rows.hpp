@@ -29,10 +29,11 @@ struct held_out_split {
 };
 
 /// For each site in this process: all its examples, and its test set where that may be a file of
-/// its own. `samples_max`: `evaluation.samples`. Empty where the data come from no file.
+/// its own. `samples_max`: `evaluation.samples`, which are a stratified sample unless
+/// `takes_first_rows`. Empty where the data come from no file.
 std::vector<held_out_split> held_out_splits(const data_split& data,
                                             const starling::dataset::options& options,
-                                            std::size_t samples_max);
+                                            std::size_t samples_max, bool takes_first_rows = false);
 
 std::string to_json(const std::vector<held_out_split>& splits);
 /// Any text gives splits or one sentence.

@@ -12,7 +12,7 @@ TEST_CASE("a text is cut into pieces, with the byte behind each") {
   const support::scratch_folder folder;
   const auto path = folder.path() / "a.txt";
   std::ofstream(path) << "abcdefghij!";
-  const auto data = optimizers::load_text({.path = path, .length = 2, .test_fraction = 0.4});
+  const auto data = optimizers::load_text({.path = path, .length = 2, .test_fraction = 0.4}, 7);
   REQUIRE_MESSAGE(data, optimizers::to_string(data.error()));
   CHECK(data->train->size() == 3);
   CHECK(data->train->inputs == std::vector<float>{'a', 'b', 'c', 'd', 'e', 'f'});
@@ -26,8 +26,8 @@ TEST_CASE("a text that is too short is refused") {
   const support::scratch_folder folder;
   const auto path = folder.path() / "b.txt";
   std::ofstream(path) << "abc";
-  const auto data = optimizers::load_text({.path = path, .length = 2});
+  const auto data = optimizers::load_text({.path = path, .length = 2}, 7);
   REQUIRE_FALSE(data);
   CHECK(optimizers::to_string(data.error()).find("more than 4 bytes") != std::string::npos);
-  CHECK_FALSE(optimizers::load_text({.path = path / "nothing"}));
+  CHECK_FALSE(optimizers::load_text({.path = path / "nothing"}, 7));
 }
