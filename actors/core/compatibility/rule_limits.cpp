@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <initializer_list>
 #include <memory>
 #include <set>
@@ -197,6 +198,24 @@ bool rule_excludes_nobody(const swarm_facts& facts, conflict& found) {
     return true;
   }
   return false;
+}
+
+void require_byzantine_count(const swarm_facts& facts) {
+  conflict found;
+  if (!rule_excludes_nobody(facts, found)) return;
+  const auto& how = facts.options.aggregation;
+  const char* key =
+      how.byzantine_ratio > 0 ? "aggregation.byzantine_ratio" : "aggregation.byzantine";
+  throw invalid_swarm(
+      key,
+      std::format(
+          "{}{} excludes f updates, and f is 0, so it would withstand no attacker\nhint: {}",
+          found.setting, how.before.empty() ? "" : " with aggregation.before",
+          how.byzantine_ratio > 0
+              ? "raise aggregation.byzantine_ratio, or set aggregation.byzantine instead"
+              : "set aggregation.byzantine to the number of Byzantine nodes to withstand, or use "
+                "aggregation.rule: mean"),
+      {run_cause::bad_setting, key});
 }
 
 bool rule_mixes_points(const swarm_facts& facts, conflict& found) {

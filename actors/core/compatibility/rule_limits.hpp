@@ -25,6 +25,9 @@ bool rule_precondition_fails(const swarm_facts& facts, conflict& found);
 bool rule_cannot_compare(const swarm_facts& facts, conflict& found);
 /// A rule or a step before it is configured to exclude nobody.
 bool rule_excludes_nobody(const swarm_facts& facts, conflict& found);
+/// For a run that begins; one that was stored goes on with a warning.
+/// Throws: invalid_swarm if `rule_excludes_nobody`.
+void require_byzantine_count(const swarm_facts& facts);
 /// A swarm optimizer has a rule that reads parameters.
 bool rule_mixes_points(const swarm_facts& facts, conflict& found);
 bool detector_cannot_compare(const swarm_facts& facts, conflict& found);

@@ -128,7 +128,7 @@ std::vector<key> exchange_keys() {
                    or_word(flag(), "auto", "auto, true, false"),
                    "With `overlap`: round `rounds.max` trains before it sends, so that no training "
                    "is lost. A run that is extended later then differs from one that was planned "
-                   "so long. `auto` is false, with a warning.",
+                   "so long. `auto` is true.",
                    [](auto& o) { return &o.exchange.flush; }),
           make_key({"exchange.send_ahead", set_by::file, hold::free, scope::training}, flag(),
                    "The root of a star returns ranges of a large model while updates still arrive, "

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/core/compatibility/rule_limits.hpp"
 #include "actors/core/compatibility/swarm_facts.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/federation/site/grants.hpp"
@@ -223,9 +224,12 @@ void check_plan(const run_plan& plan) try {
   auto options = options_of(plan);
   options.checkpoint.path = "checkpoint";
   if (options.checkpoint.every > 0) options.checkpoint.key = "key";
+  const auto check = [&](const actors::plug_ins& own, const actors::run_context& context) {
+    actors::require_byzantine_count({actors::plan_swarm(options, own, context), own, context});
+  };
   if (plan.kind == run_kind::training)
-    actors::plan_swarm(options, {}, {.known = actors::run_context::stage::task, .site_data = true});
-  if (plan.has_script()) actors::plan_swarm(options, actors::plug_ins_of_scripts(), {});
+    check({}, {.known = actors::run_context::stage::task, .site_data = true});
+  if (plan.has_script()) check(actors::plug_ins_of_scripts(), {});
 } catch (const invalid_swarm& error) {
   const std::string text = error.what();
   throw std::invalid_argument(text.starts_with(error.key()) ? text : error.key() + ": " + text);
