@@ -61,6 +61,17 @@ bool has_rounds_between_hosts(const swarm_options& o, swarm_use use) {
   return !o.hosts.list.empty() && !o.program.enabled() && !o.split.enabled() && use.has_rounds;
 }
 
+/// Release 0.5.0 let programs, split models and calls wait only for a minute.
+bool waits_for_hosts(const swarm_options& o, swarm_use use) {
+  return o.defaults.set == default_set::current ? !o.hosts.list.empty()
+                                                : has_rounds_between_hosts(o, use);
+}
+
+/// A federated program needs every site, and for calls the coordinator's program decides.
+bool has_majority_rule(const swarm_options& o, swarm_use use) {
+  return waits_for_hosts(o, use) && use.has_rounds && !o.program.enabled();
+}
+
 /// A shared search has one point without the key. Release 0.5.0 withheld it from further runs.
 bool has_models_between_hosts(const swarm_options& o, swarm_use use) {
   if (!has_rounds_between_hosts(o, use) || o.has_shared_search()) return false;
@@ -226,8 +237,9 @@ constexpr std::array default_rows{
     default_row{"hosts.agree_on_model", "true", has_models_between_hosts,
                 "Between hosts; a shared search has one point anyway"},
     retired("hosts.prefer_swarm_model", hosts_agree_on_model),
-    default_row{"hosts.return_within", "24h", has_rounds_between_hosts, "Between hosts"},
-    default_row{"hosts.continue_with", "majority", has_rounds_between_hosts, "Between hosts"},
+    default_row{"hosts.return_within", "24h", waits_for_hosts, "With `hosts.list`"},
+    default_row{"hosts.continue_with", "majority", has_majority_rule,
+                "Between hosts, and for a split model"},
     default_row{"checkpoint.automatic", "true", may_save_by_itself,
                 "Between hosts, and in a shared search with `checkpoint.path`; with member-level "
                 "privacy only if checkpoints are sealed"},
@@ -353,7 +365,7 @@ section shows.
 - A key that you set keeps its value. For C++, see [its rule](cpp.md#defaults).
 - `starling config FILE --print` shows the effective values. Hosts and checkpoints compare these.
 - A federation's plan gets the values when it is submitted, so stewards see them. It gets only keys
-  that a plan may set, and thus none of `hosts`.
+  that a plan may set. Its `hosts.return_within` is a minute, after which the hub does the waiting.
 - `data.path` or `data.label` without `data.kind` means a table. *For a table* means that the
   library's learners train on one, without privacy or boards. With `--start-from` and a model of
   table reader 1 or 2, the keys of `data` and `model` keep the defaults of their sections.

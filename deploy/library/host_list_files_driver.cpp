@@ -47,7 +47,9 @@ messages::result<std::shared_ptr<const actors::host_lists>, std::string> own_hos
     const host_flags& flags, const swarm_options& options) {
   const auto file = beside_key(flags, actors::host_lists_file);
   std::error_code missing;
-  if (!options.hosts.needs_majority() || !flags.invitation.empty() || !fs::exists(file, missing))
+  // The place of a host in the list decides its stages, so the list of a split model is fixed.
+  if (!options.hosts.needs_majority() || options.split.enabled() || !flags.invitation.empty() ||
+      !fs::exists(file, missing))
     return std::shared_ptr<const actors::host_lists>();
   const auto content = actors::read_bounded(file, actors::host_lists_bytes_max);
   if (!content) return messages::failure{file.string() + ": " + content.error()};

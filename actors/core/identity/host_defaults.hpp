@@ -16,8 +16,10 @@ inline constexpr std::string_view rule_key = "hosts.continue_with";
 inline constexpr std::string_view agreed_model_key = "hosts.agree_on_model";
 
 /// Whether release 0.5.0 gave the same file or program the present defaults of `hosts`. It gave
-/// none to a section that was given as a struct.
-inline bool had_present_defaults(const default_options& defaults) {
+/// none to a split model, or to a section that was given as a struct.
+inline bool had_present_defaults(const swarm_options& options) {
+  if (options.split.enabled()) return false;
+  const auto& defaults = options.defaults;
   const auto is_hosts = [](const std::string& name) { return name.empty() || name == "hosts"; };
   return defaults.set == default_set::edition_2 ||
          (defaults.named_edition == 2 && std::ranges::none_of(defaults.stated_sections, is_hosts));
@@ -25,12 +27,14 @@ inline bool had_present_defaults(const default_options& defaults) {
 
 /// Whether the key has a default that release 0.5.0 did not give it.
 inline bool has_new_default(const swarm_options& options, std::string_view key) {
-  return !had_present_defaults(options.defaults) &&
+  return !had_present_defaults(options) &&
          std::ranges::count(options.defaults.applied, key, &applied_default::key) > 0;
 }
 
 inline bool has_earlier_defaults(const plan& run) {
-  return run.options.defaults.set == default_set::stored ||
+  const auto set = run.options.defaults.set;
+  return set == default_set::stored ||
+         (set == default_set::edition_2 && run.options.split.enabled()) ||
          (run.presence && run.presence->has_earlier_defaults);
 }
 

@@ -35,7 +35,8 @@ notice_terms earlier_terms(const std::string& swarm, const host_list& list) {
 notice_terms terms_of(const plan& run) {
   const auto& o = run.options;
   notice_terms terms{o.name};
-  if (o.hosts.needs_majority())
+  // The cut of a split model depends on what its hosts offer, so a majority does not settle it.
+  if (o.hosts.needs_majority() && !o.split.enabled())
     terms.majority_of = earlier_terms(o.name, {.hosts = listed_hosts(o.hosts.list)}).majority_of;
   for (std::size_t i = 0; run.lists && i + 1 < run.lists->all.size(); ++i)
     terms.earlier.push_back(earlier_terms(o.name, run.lists->all[i]));

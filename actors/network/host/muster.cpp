@@ -59,6 +59,7 @@ muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
   o.resumed_from = {shared.rounds_before()};
   o.rule = start_quorum_of(shared);
   o.return_within = hosts.return_within;
+  o.needs_all = shared.program && shared.options.defaults.set == default_set::current;
   o.sparse = shared.home->is_sparse();
   o.follows_within = hosts.silence_max;
   return o;
@@ -206,14 +207,15 @@ muster::effects muster::wake(time_point now) {
     deadline_ = now + options_.start_within;  // its gateway decides
     return out;
   } else if (state_ == state::gathering) {
+    const bool is_patient = options_.rule.needs_majority() || options_.needs_all;
     if (follows_late_ || enough()) {
       begin(follows_late_.value_or(false), out);
     } else if (options_.parent && peers_[*options_.parent].connected &&
                peers_[*options_.parent].phase <= host_phase::running &&
-               (is_overdue_ || !options_.rule.needs_majority())) {
+               (is_overdue_ || !is_patient)) {
       deadline_ = now + options_.start_within;  // it calls the nodes here, or leaves
       return out;
-    } else if (options_.rule.needs_majority() && !std::exchange(is_overdue_, true)) {
+    } else if (is_patient && !std::exchange(is_overdue_, true)) {
       deadline_ = now + options_.return_within;
       out.waits = true;
       return out;

@@ -32,6 +32,7 @@ struct muster_options {
   messages::round_number resumed_from{};
   host_quorum rule{};                  ///< If it needs a majority, it replaces `quorum`.
   messages::duration return_within{};  ///< Then: how long to wait for it after `start_within`.
+  bool needs_all = false;  ///< The workload cannot do without any host, and waits as long.
   bool sparse = false;
   messages::duration follows_within{};  ///< And once another host has begun.
 };

@@ -139,9 +139,9 @@ host_quorum quorum_of(const plan& run) {
     quorum.seen_through.push_back(
         gateway == hosts.list.end() ? i : static_cast<std::size_t>(gateway - hosts.list.begin()));
   }
-  if (run.program || run.split) return quorum;
+  if (run.program) return quorum;  // it needs every host
   if (needs_majority(run)) quorum.majorities.push_back({majority_of_hosts(run.options)});
-  if (!run.agreement) return quorum;
+  if (!run.agreement || run.split) return quorum;
   if (run.graph->aggregators() > 0) {
     add_tree_needs(run, quorum);
   } else if (needs_majority(run)) {

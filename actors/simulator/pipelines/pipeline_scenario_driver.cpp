@@ -85,6 +85,10 @@ void draw_pipeline_faults(scenario& drawn, messages::random_source& random) {
            .address = "127.0.0.1:" + std::to_string(7600 + i),
            .peer = messages::to_hex(simulated_identity(o.seed, i).id().bytes())});
     }
+    if (messages::substream(drawn.seed, "healing") % 3 != 0) {
+      drawn.features.emplace_back("majority");
+      o.hosts.continue_with = host_rule::majority;
+    }
     if (random.below(5) > 0)
       drawn.host_faults.push_back({static_cast<host_fault::kind>(random.below(6)), any_node().value,
                                    milliseconds(20 + random.below(300)),

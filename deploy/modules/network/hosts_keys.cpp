@@ -90,7 +90,7 @@ void add_host_timeouts(std::vector<key>& all) {
                          "How long a host that has finished keeps responding to the others.",
                          [](auto& o) { return &o.hosts.finish_within; }));
   all.push_back(make_key(
-      {"hosts.return_within", set_by::file, hold::free, scope::programs_too}, duration(any),
+      {"hosts.return_within", set_by::plan, hold::free, scope::programs_too}, duration(any),
       "How long a host waits for lost hosts to return when the remaining hosts have at "
       "most half of the nodes, or too few for the aggregation rule. The run then ends "
       "with the result so far.",
@@ -179,7 +179,7 @@ std::vector<key> host_keys() {
                "In a star, each host connects only to the root's host, and not to all others.",
                [](auto& o) { return value_in(o.hosts.through_root); }));
   all.push_back(make_key(
-      {"hosts.continue_with", set_by::file, hold::free, scope::training},
+      {"hosts.continue_with", set_by::plan, hold::free, scope::training},
       one_of<host_rule>({{"quorum", host_rule::quorum}, {"majority", host_rule::majority}}),
       "Which hosts a run needs. `majority`: to start, resume and continue, a majority of the "
       "listed "

@@ -121,7 +121,8 @@ TEST_CASE("key traits: every key has the answers of release 0.3.0") {
   for (const auto& one : deploy::library_keys()) {
     if (is_later(one)) continue;
     CAPTURE(one.path);
-    CHECK(one.is_set_by(deploy::set_by::plan) == was_submittable(one));
+    CHECK(one.is_set_by(deploy::set_by::plan) ==
+          (was_submittable(one) || one.path == "hosts.return_within"));  // since then
     CHECK(one.is_set_by(deploy::set_by::request) == was_harmless(one));
     CHECK((one.holds == deploy::hold::free) == left_trajectory(one));
     CHECK((one.holds == deploy::hold::all_hosts) == was_binding(one));
@@ -130,8 +131,9 @@ TEST_CASE("key traits: every key has the answers of release 0.3.0") {
   }
 }
 
-TEST_CASE("key traits: a plan sets no path, and no key of hosts or radios") {
+TEST_CASE("key traits: a plan sets no path, no key of radios, and of hosts only their healing") {
   for (const auto& one : deploy::library_keys()) {
+    if (has_word("hosts.continue_with hosts.return_within", one.path)) continue;
     if (one.is_place() || one.path.starts_with("hosts") || one.path.starts_with("radio") ||
         one.name.starts_with("danger"))
       CHECK_MESSAGE(!one.is_set_by(deploy::set_by::plan), one.path);

@@ -27,7 +27,7 @@ inline bool shows_earlier_defaults(const swarm_options& own, const setting_map& 
   if (theirs.contains(rule_setting)) return theirs.contains(earlier_defaults_setting);
   // Only a host that needs a majority has these, so its file names edition 2 or the rule.
   const bool shows_majority = theirs.contains(host_list_setting) || theirs.contains("hosts.sparse");
-  return !had_present_defaults(own.defaults) && !(shows_majority && has_new_default(own, rule_key));
+  return !had_present_defaults(own) && !(shows_majority && has_new_default(own, rule_key));
 }
 
 /// Names the two rules, if they still differ once a default has given way; else it is empty.

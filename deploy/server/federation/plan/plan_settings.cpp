@@ -203,6 +203,9 @@ bool applies_to(const run_plan& plan, const std::string& path) {
 
 void add_defaults(run_plan& plan) {
   if (!plan.trains_in_swarm()) return;
+  // The hub does the long wait. It begins another attempt from the checkpoints whenever enough
+  // sites are there, also without a lost root, but only once the hosts have given up.
+  plan.settings.emplace("hosts.return_within", "1min");
   auto settings = swarm_settings(plan, plan.sites);
   settings.erase("swarm.name");  // a plan has no id until it is signed
   const auto options = read_settings(settings, default_set::current);

@@ -24,6 +24,8 @@ TEST_CASE("federation: a site adds no default to a plan, and a new plan states i
   const auto fresh = deploy::federation::options_of(plan);
   CHECK(std::get<dataset::csv>(fresh.data).reader == reader_version::v3);
   CHECK(fresh.defaults.applied.empty());
+  CHECK_FALSE(stored.hosts.needs_majority());
+  CHECK(fresh.hosts.needs_majority());
   CHECK_FALSE(static_cast<bool>(fresh.hosts.agree_on_model));
 }
 
@@ -37,6 +39,8 @@ TEST_CASE("federation: a script shares a second module only if its plan says so"
   CHECK(plan.settings == fed::json{{"script.file", "train.py"},
                                    {"data.label", "heart"},
                                    {"data.reader", "3"},
+                                   {"hosts.continue_with", "majority"},
+                                   {"hosts.return_within", "1min"},
                                    {"script.wait_for_model", "true"},
                                    {"script.share_attached", "true"}});
   CHECK(static_cast<bool>(deploy::federation::options_of(plan).script.share_attached));
