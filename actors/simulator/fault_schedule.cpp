@@ -209,4 +209,28 @@ void draw_healing(scenario& drawn) {
   draw_following_restart(drawn, random);
 }
 
+void draw_life_cycle(scenario& drawn) {
+  auto& o = drawn.options;
+  messages::random_source random(messages::substream(drawn.seed, "life cycle"));
+  o.hosts.return_within = std::chrono::minutes(2);  // a day would take too long to simulate
+  o.checkpoint.every = 0;
+  o.checkpoint.path = "simulated.checkpoint";
+  o.checkpoint.interval = std::chrono::seconds(2 + random.below(4));
+  o.rounds.max = o.secure_aggregation.enabled ? 8 + random.below(3) : 12 + random.below(8);
+  o.rounds.deadline = round_options{}.deadline;
+  o.rounds.deadline_given = false;
+  o.faults.work = milliseconds(700 + random.below(800));
+  const auto span =
+      static_cast<std::uint64_t>(std::chrono::duration_cast<milliseconds>(o.faults.work).count()) *
+      o.rounds.max;
+  for (auto& fault : drawn.host_faults) fault.at = milliseconds(random.below(span));
+  if (random.below(2) == 0) return;
+  drawn.features.emplace_back("outage");
+  const auto what = random.below(3) == 0 ? host_fault::kind::stop : host_fault::kind::resume;
+  const milliseconds at(random.below(span));
+  drawn.host_faults.clear();
+  for (std::size_t host = 0; host < o.hosts.list.size(); ++host)
+    drawn.host_faults.push_back({what, host, at, draw_span(random, 8000)});
+}
+
 }  // namespace starling::actors

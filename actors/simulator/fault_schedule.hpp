@@ -18,4 +18,8 @@ void draw_deployment(scenario& drawn, messages::random_source& random);
 /// are replaced, added or removed. It has a random stream of its own.
 void draw_healing(scenario& drawn);
 
+/// In place of that, for hosts that get the defaults: a run that outlasts several saves. In half of
+/// them, all hosts are killed or stopped at once, and return.
+void draw_life_cycle(scenario& drawn);
+
 }  // namespace starling::actors

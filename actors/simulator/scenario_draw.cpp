@@ -82,11 +82,14 @@ const auto& draw_from(const List& list, messages::random_source& random) {
 struct scenario_theme {
   bool on_hosts = false;
   const swarm_feature* protocol = nullptr;  ///< It is among its features; null: none must be.
+  bool has_defaults = false;                ///< It runs on hosts, and states nothing about them.
 };
 
 scenario_theme draw_theme(std::uint64_t seed) {
   messages::random_source random(messages::substream(seed, "theme"));
   scenario_theme theme{.on_hosts = random.below(4) == 0};
+  theme.has_defaults = seed % 23 == 2 || seed % 23 == 14;
+  theme.on_hosts = theme.on_hosts || theme.has_defaults;
   const auto choice = random.below(2 * protocol_settings.size());
   if (choice == protocol_settings.size()) {
     const auto* shards = &*std::ranges::find(swarm_features, "shards", &swarm_feature::name);
@@ -309,7 +312,13 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   if (theme.on_hosts) draw_deployment(drawn, random);
   draw_trade_offs(drawn);
   draw_emulated_delays(drawn);
-  draw_healing(drawn);
+  if (theme.has_defaults && drawn.options.radio.agents.empty()) {
+    drawn.features.emplace_back("defaults");
+    draw_life_cycle(drawn);
+    reader.apply_defaults(drawn.options);
+  } else {
+    draw_healing(drawn);
+  }
   // A round of an asynchronous star has one update, and the task needs as many as in other swarms.
   auto& rounds = drawn.options.rounds;
   if (theme.protocol == &easy_task_feature && drawn.topology == "star" &&

@@ -18,6 +18,8 @@ struct settings_reader {
   std::function<std::optional<swarm_options>(const feature_settings&)> read;
   /// See `run_context::keys_set`.
   std::function<std::vector<std::string>(const swarm_options&, std::string_view)> keys_set;
+  /// Gives the keys that are not set the defaults of a swarm file with the same hosts.
+  std::function<void(swarm_options&)> apply_defaults;
 };
 
 /// Draws until Starling accepts the swarm. The same seed gives the same scenario in one version of

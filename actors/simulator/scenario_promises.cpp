@@ -160,6 +160,31 @@ std::set<std::string> hosts_that_finish(const scenario& drawn) {
   return flat && one_quorum && enough ? names : std::set<std::string>();
 }
 
+/// The exceptions are those of docs/protocols/healing.md, "State before contribution".
+bool hands_on_state(const scenario& drawn) {
+  const auto& o = drawn.options;
+  const bool is_tree = drawn.topology == "star" || drawn.topology == "hierarchy";
+  const bool needs_own_state =
+      is_tree && (o.privacy.protects_members() || prepare(o).run.has_variate);
+  return o.hosts.needs_majority() && std::holds_alternative<objective::none>(o.objective) &&
+         !needs_own_state;
+}
+
+std::set<std::string> hosts_that_save(const scenario& drawn) {
+  using kind = host_fault::kind;
+  const auto& o = drawn.options;
+  if (!o.checkpoint.automatic || o.checkpoint.path.empty() ||
+      std::ranges::any_of(drawn.host_faults, &host_fault::changes_list))
+    return {};
+  std::set<std::string> names;
+  for (const auto& host : o.hosts.list) names.insert(host.name);
+  for (const auto& fault : drawn.host_faults) {
+    if (fault.what == kind::restart || fault.what == kind::leave || fault.what == kind::full_disk)
+      names.erase(o.hosts.list[fault.host].name);
+  }
+  return names;
+}
+
 }  // namespace
 
 run_promises promises_of(const scenario& drawn) {
@@ -191,6 +216,9 @@ run_promises promises_of(const scenario& drawn) {
         promised.undisturbed_hosts.insert(o.hosts.list[i].name);
     }
   }
+  promised.hands_on_state = !promised.undisturbed_hosts.empty() && hands_on_state(drawn);
+  promised.saving_hosts = hosts_that_save(drawn);
+  promised.one_model = o.hosts.agree_on_model;
   promised.remembers_terms =
       remembers_terms(drawn) && std::ranges::none_of(drawn.host_faults, &host_fault::changes_list);
   return promised;

@@ -160,7 +160,7 @@ TEST_CASE("simulator: seeds with rare coincidences of faults pass") {
         894723U,    903633U,    901474U,    901917U,    910264U,    910821U,    270120444U,
         270122518U, 270123126U, 270125448U, 270140387U, 270141541U, 270162963U, 270200606U,
         270200896U, 270203418U, 270204674U, 270207009U, 270607164U, 270608757U, 270609154U,
-        270900356U}) {
+        270900356U, 770000731U}) {
     const auto report =
         actors::simulate_scenario(actors::draw_scenario(seed, deploy::small_swarm_reader()));
     CHECK_MESSAGE(report.checks.violations.empty(), seed);

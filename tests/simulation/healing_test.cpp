@@ -1,12 +1,15 @@
 #include <algorithm>
+#include <memory>
 #include <span>
 #include <string>
+#include <utility>
 
 #include <doctest/doctest.h>
 
 #include "actors/core/reports/host_presence.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
 #include "actors/simulator/scenario_promises.hpp"
+#include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "tests/simulation/written_scenario.hpp"
 
 using namespace starling;
@@ -81,7 +84,80 @@ void fails_without(invariant which, actors::scenario drawn, void (*remove)(actor
   CHECK(actors::simulate_scenario(drawn).checks.violated(which));
 }
 
+constexpr const char* private_rows =
+    "privacy.epsilon=8; privacy.sample_rate=0.3; privacy.danger_seeded_noise=true";
+
+/// All hosts are killed in round 7 of 10, and keep only their ledgers, which cover three more.
+actors::scenario overdrawn_swarm(const std::string& topology, const std::string& settings = "") {
+  auto drawn = healing_swarm(topology, private_rows + settings, 4, 10);
+  for (std::size_t host = 0; host < 4; ++host)
+    drawn.host_faults.push_back({fault_kind::restart, host, 6500ms, 1s});
+  return drawn;
+}
+
+/// Claims an example also where it has not trained.
+class boasting_strategy final : public optimizers::wrapping_strategy<> {
+ public:
+  using wrapping_strategy::wrapping_strategy;
+  optimizers::proposal propose(messages::round_number round) override {
+    auto proposed = inner_->propose(round);
+    proposed.samples = {1};
+    return proposed;
+  }
+};
+
+void claim_examples(actors::plan& run) {
+  run.strategies = [make = std::move(run.strategies)](messages::node_id node) {
+    return std::make_unique<boasting_strategy>(make(node));
+  };
+}
+
 }  // namespace
+
+TEST_CASE("life cycle: each invariant fails without its guard") {
+  fails_without(invariant::trained_rounds, overdrawn_swarm("mesh"),
+                [](actors::scenario& drawn) { drawn.tamper = claim_examples; });
+
+  auto star = healing_swarm("star", "", 3, 8);
+  star.host_faults = {{fault_kind::restart, 0, 4500ms, 1s}};
+  fails_without(invariant::state_is_kept, star,
+                [](actors::scenario& drawn) { drawn.tamper = remove_healing; });
+
+  auto outage = healing_swarm("ring", "", 3, 8);
+  outage.options.checkpoint.interval = 2s;
+  for (std::size_t host = 0; host < 3; ++host)
+    outage.host_faults.push_back({fault_kind::resume, host, 6500ms, 1s});
+  fails_without(invariant::work_is_saved, outage, [](actors::scenario& drawn) {
+    drawn.tamper = [](actors::plan& run) { run.options.checkpoint.interval = 1h; };
+  });
+
+  fails_without(
+      invariant::one_model, healing_swarm("ring", private_rows, 4, 3), [](actors::scenario& drawn) {
+        drawn.tamper = [](actors::plan& run) { run.options.hosts.agree_on_model = false; };
+      });
+}
+
+TEST_CASE("life cycle: the record has only the rounds that a private site has trained") {
+  for (const auto& drawn : {overdrawn_swarm("mesh"), overdrawn_swarm("star"),
+                            overdrawn_swarm("ring", "; exchange.fragments=2"),
+                            overdrawn_swarm("star", "; secure_aggregation.enabled=true")}) {
+    CAPTURE(drawn.topology);
+    CAPTURE(drawn.options.secure_aggregation.enabled);
+    for (const auto& result : healed_results(drawn, 4)) {
+      CHECK(counts_of(result) == std::vector<std::uint64_t>{3, 3, 3, 3});
+      CHECK(result.stopped_by == stop_reason::privacy_budget);
+      CHECK((result.agreed && result.agreed->record.stopped_by ==
+                                  static_cast<std::uint8_t>(stop_reason::privacy_budget)));
+    }
+  }
+}
+
+TEST_CASE("life cycle: an asynchronous run warns of a site that has missed many rounds") {
+  auto drawn = healing_swarm("mesh", "rounds.mode=asynchronous", 3, 24);
+  CHECK_FALSE(has_warning_about(healed_results(drawn, 3).front(), "fewer sites"));
+  drawn.host_faults = {{fault_kind::restart, 2, 2500ms, 7s}};
+  CHECK(has_warning_about(healed_results(drawn, 3).front(), "fewer sites: c ("));
+}
 
 TEST_CASE("healing: each invariant fails without its guard") {
   const auto without_healing = [](actors::scenario& drawn) { drawn.tamper = remove_healing; };

@@ -29,12 +29,25 @@ void add_to_trace(messages::content_hash& hash, const messages::letter& message)
 class watched_strategy final : public optimizers::strategy {
  public:
   watched_strategy(std::unique_ptr<optimizers::strategy> inner, messages::node_id id,
-                   run_history& history)
-      : inner_(std::move(inner)), id_(id), history_(&history) {}
+                   run_history& history, bool keeps_updates, std::size_t host)
+      : inner_(std::move(inner)),
+        id_(id),
+        history_(&history),
+        keeps_updates_(keeps_updates),
+        host_(host) {}
 
   optimizers::proposal propose(messages::round_number round) override {
     const auto base = inner_->parameters();
     auto proposed = inner_->propose(round);
+    round_ = round;
+    is_noted_ = false;
+    // With overlap, an update carries the work that was done since the last one. A private learner
+    // counts examples whether it may use them or not.
+    const auto examples = inner_->worked();
+    const bool has_used_examples =
+        std::exchange(examples_, examples) != examples && !history_->options.privacy.enabled();
+    if (has_used_examples || proposed.parameters != base) note_work();
+    if (!keeps_updates_) return proposed;
     // A peer without a sum sends the common model, so an update that equals it tells nothing.
     if (history_->graph->aggregators() == 0 && proposed.parameters == base) return proposed;
     history_->plain_updates.push_back({id_, round, proposed.parameters});
@@ -43,7 +56,11 @@ class watched_strategy final : public optimizers::strategy {
   void adopt(const messages::combination& heard, messages::round_number round) override {
     inner_->adopt(heard, round);
   }
-  void work_ahead() override { inner_->work_ahead(); }
+  void work_ahead() override {
+    const auto before = inner_->worked();
+    inner_->work_ahead();
+    if (inner_->worked() != before) note_work();
+  }
   [[nodiscard]] optimizers::evaluation evaluate() const override { return inner_->evaluate(); }
   [[nodiscard]] messages::tensor parameters() const override { return inner_->parameters(); }
   [[nodiscard]] messages::sample_count worked() const override { return inner_->worked(); }
@@ -53,9 +70,18 @@ class watched_strategy final : public optimizers::strategy {
   bool exchange(optimizers::state& s) override { return inner_->exchange(s); }
 
  private:
+  void note_work() {
+    if (!std::exchange(is_noted_, true)) history_->work.push_back({host_, round_});
+  }
+
   std::unique_ptr<optimizers::strategy> inner_;
   messages::node_id id_;
   run_history* history_;
+  bool keeps_updates_;
+  std::size_t host_;
+  messages::round_number round_;     ///< Of the last proposal.
+  messages::sample_count examples_;  ///< Until then.
+  bool is_noted_ = false;
 };
 
 /// Whether the root's model shows the secure sums, with nothing applied but their mean.
@@ -72,9 +98,12 @@ bool model_is_mean_of_sums(const plan& run) {
 }  // namespace
 
 void history_recorder::watch_strategies(plan& run) {
-  if (!model_is_mean_of_sums(run) && !(run.buckets && run.graph->aggregators() == 0)) return;
-  run.strategies = [this, make = std::move(run.strategies)](messages::node_id id) {
-    return std::make_unique<watched_strategy>(make(id), id, history_);
+  const bool keeps_updates =
+      model_is_mean_of_sums(run) || (run.buckets && run.graph->aggregators() == 0);
+  if (!run.strategies || (!keeps_updates && !run.home)) return;
+  run.strategies = [this, keeps_updates, host = run.home ? run.home->here() : 0,
+                    make = std::move(run.strategies)](messages::node_id id) {
+    return std::make_unique<watched_strategy>(make(id), id, history_, keeps_updates, host);
   };
 }
 

@@ -31,7 +31,7 @@ class history_recorder final : public member_observer {
                messages::duration since_start) override;
   void on_crash(messages::node_id member, const std::exception& problem) override;
 
-  /// Has the strategies of `run` record their updates, where invariants are checked with them.
+  /// Has the strategies of `run` record their work and updates, where invariants need them.
   /// This must outlive the run.
   void watch_strategies(plan& run);
 

@@ -48,6 +48,10 @@ enum class invariant : unsigned char {
   no_lost_training,
   gentle_stop,
   true_counts,
+  trained_rounds,
+  state_is_kept,
+  work_is_saved,
+  one_model,
 };
 
 inline constexpr auto invariant_names = std::to_array<std::string_view>({"RoundsIncrease",
@@ -84,8 +88,12 @@ inline constexpr auto invariant_names = std::to_array<std::string_view>({"Rounds
                                                                          "Progress",
                                                                          "NoLostTraining",
                                                                          "GentleStop",
-                                                                         "TrueCounts"});
-static_assert(invariant_names.size() == static_cast<std::size_t>(invariant::true_counts) + 1);
+                                                                         "TrueCounts",
+                                                                         "TrainedRounds",
+                                                                         "StateIsKept",
+                                                                         "WorkIsSaved",
+                                                                         "OneModel"});
+static_assert(invariant_names.size() == static_cast<std::size_t>(invariant::one_model) + 1);
 
 constexpr std::string_view to_string(invariant which) {
   return invariant_names[static_cast<std::size_t>(which)];

@@ -6,6 +6,7 @@
 
 #include "actors/core/checkpoint/root_state.hpp"
 #include "actors/simulator/invariants/healing_invariants.hpp"
+#include "actors/simulator/invariants/life_cycle_invariants.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 
@@ -108,8 +109,23 @@ void check_one_result(const std::vector<const run_result*>& results, invariant_c
     if (!result->succeeded()) continue;
     if (first == nullptr) first = result;
     const bool recorded = !result->agreed || result->agreed->record.model_hash == hash_of(*result);
-    checks.check(invariant::one_result, recorded && hash_of(*result) == hash_of(*first), [&] {
-      return "two hosts have finished with different models" + ending_of_host(*first) +
+    const bool is_same = hash_of(*result) == hash_of(*first) && result->run_id == first->run_id;
+    checks.check(invariant::one_result, recorded && is_same, [&] {
+      return "two hosts have finished with different results" + ending_of_host(*first) +
+             ending_of_host(*result);
+    });
+  }
+}
+
+/// Compares the parameters that the hosts hand out, and not what they say of them.
+void check_one_model(const std::vector<const run_result*>& results, invariant_checks& checks) {
+  const run_result* first = nullptr;
+  for (const auto* result : results) {
+    if (!result->succeeded()) continue;
+    if (first == nullptr) first = result;
+    const bool is_same = std::ranges::equal(result->model.bytes(), first->model.bytes());
+    checks.check(invariant::one_model, is_same && !result->model.empty(), [&] {
+      return "two hosts hand out different models, or none" + ending_of_host(*first) +
              ending_of_host(*result);
     });
   }
@@ -170,6 +186,7 @@ void check_promises(const run_history& history, const run_promises& promised,
   if (promised.bounded_influence) check_influence(history, checks);
   if (promised.one_result && (history.one_model || history.options.hosts.agree_on_model))
     check_one_result(honest, checks);
+  if (promised.one_result && promised.one_model) check_one_model(honest, checks);
 
   check_recount(history, checks);
   check_accusations(history, checks);
@@ -177,6 +194,9 @@ void check_promises(const run_history& history, const run_promises& promised,
     check_progress(history, promised.back_at, checks);
     check_lost_training(history, checks);
     check_counts(history, checks);
+    check_trained_rounds(history, checks);
+    if (promised.hands_on_state) check_kept_state(history, promised.undisturbed_hosts, checks);
+    check_saved_work(history, promised.saving_hosts, checks);
   }
   if (promised.remembers_terms && history.buckets) check_secure_takeovers(history, checks);
   for (const auto* result : honest) {

@@ -20,6 +20,10 @@ struct run_promises {
   std::map<std::string, messages::duration> back_at{};
   /// The hosts without faults, where links are timely and nobody lies.
   std::set<std::string> undisturbed_hosts{};
+  bool hands_on_state = false;  ///< A host without a state can take that of the others.
+  /// The hosts that save by themselves, and keep a disk with room.
+  std::set<std::string> saving_hosts{};
+  bool one_model = false;  ///< The hosts are to agree on a model.
 };
 
 /// The invariants that hold under conditions, or for honest hosts.

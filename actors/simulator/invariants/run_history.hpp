@@ -53,6 +53,11 @@ struct run_history {
     messages::round_number round;
     messages::tensor parameters;
   };
+  /// A strategy has used examples for this round, or has changed its model.
+  struct local_work {
+    std::size_t host = 0;
+    messages::round_number round;
+  };
   struct closed_round {
     std::size_t host = 0;  ///< 0 in one process.
     round_report report;
@@ -74,6 +79,7 @@ struct run_history {
   bool one_model = false;  ///< See `has_one_model`.
   /// "HOST: why", for each automatic ban, proof of equivocation, or finding about an audit log.
   std::vector<std::string> accusations{};
+  std::vector<local_work> work{};  ///< On hosts; once for each node and round that it is asked for.
 
   [[nodiscard]] bool is_honest(messages::node_id id) const { return !is_adversary(options, id); }
 };

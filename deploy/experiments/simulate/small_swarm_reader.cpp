@@ -6,6 +6,7 @@
 
 #include "actors/simulator/swarm_features.hpp"
 #include "deploy/config/combinations.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/config/swarm_file.hpp"
 
 namespace starling::deploy {
@@ -24,7 +25,7 @@ std::optional<swarm_options> read_small_swarm(const actors::feature_settings& se
 }  // namespace
 
 actors::settings_reader small_swarm_reader() {
-  return {read_small_swarm, keys_set};
+  return {read_small_swarm, keys_set, [](swarm_options& options) { apply_defaults(options); }};
 }
 
 std::string swarm_file_of(const actors::scenario& drawn) {

@@ -53,6 +53,17 @@ TEST_CASE("defaults: a row applies only where it suits the run") {
   CHECK_FALSE(on_hosts("topology.kind: star\nhosts.backup_roots: [h1]", 33).hosts.through_root);
 }
 
+TEST_CASE("defaults: every new run on hosts waits for a day, and stored ones keep their minute") {
+  for (const char* workload : {"split.parts: 2", "program: a.onnx"}) {
+    CAPTURE(workload);
+    CHECK(on_hosts(workload).hosts.return_within == std::chrono::hours(24));
+    const auto stored = on_hosts(workload, 10, default_set::edition_2).hosts;
+    CHECK(stored.return_within == std::chrono::minutes(1));
+    CHECK_FALSE(stored.needs_majority());
+  }
+  CHECK(on_hosts("split.parts: 2").hosts.needs_majority());
+}
+
 TEST_CASE("defaults: large gossip swarms and rings get sparse links") {
   CHECK(on_hosts("topology.kind: ring", 17).hosts.sparse);
   CHECK_FALSE(on_hosts("topology.kind: ring", 16).hosts.sparse);

@@ -266,3 +266,25 @@ TEST_CASE("nobody waits for a seat that is free, and whoever takes it begins lat
   REQUIRE(told.tell.size() == 1);
   CHECK(told.tell[0].second.without_you);
 }
+
+TEST_CASE("a host does not begin on the word of a guest, who may be left over from another run") {
+  auto o = three(0);
+  o.seats = {false, false, true};
+  muster here(o, {});
+  (void)here.connected(2, {});
+  CHECK_FALSE(here.heard(2, {host_phase::running, true, {3}}, {}).begin);
+  (void)here.wake(time_point{} + 60s);
+  CHECK(here.now() == state::failed);
+}
+
+TEST_CASE("a workload that needs every host waits for the last one beyond start_within") {
+  auto o = three(0);
+  o.needs_all = true;
+  o.return_within = 1h;
+  muster here(o, {});
+  (void)here.connected(1, {});
+  (void)here.heard(1, {host_phase::ready, false, {}}, {});
+  CHECK(here.wake(time_point{} + 60s).waits);
+  (void)here.connected(2, time_point{} + 30min);
+  CHECK(here.heard(2, {host_phase::ready, false, {}}, time_point{} + 30min).begin);
+}
