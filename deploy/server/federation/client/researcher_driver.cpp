@@ -205,6 +205,20 @@ void fit_reader_to_sites(const json& known, run_plan& plan) {
   }
 }
 
+/// Release 0.5.0 denies a plan with a key of `hosts`. With such a site, or one that has never told
+/// its version, the plan leaves out those that the researcher has not `stated`.
+void fit_healing_to_sites(const json& known, const json& stated, run_plan& plan) {
+  const auto is_current = [&](const json& site) {
+    const auto version = site.value("version", "");
+    return std::ranges::contains(plan.sites, site.value("name", "")) && !version.empty() &&
+           !version.starts_with("0.5.");
+  };
+  if (std::count_if(known.begin(), known.end(), is_current) == std::ssize(plan.sites)) return;
+  for (const auto* key : {"hosts.continue_with", "hosts.return_within"}) {
+    if (!stated.contains(key)) plan.settings.erase(key);
+  }
+}
+
 /// Gives the plan today's defaults, as far as its starting model allows.
 void add_defaults_for(bool may_be_typed, run_plan& plan) {
   const auto stated = plan.settings;
@@ -327,7 +341,9 @@ json researcher::sign(const submission& what) {
     for (const auto& value : overrides_of(varied, values)) add_setting(plan, value);
     if (!varied.empty()) plan.label += ' ' + in_words(varied, values);
     choose_sites(what, known.at("sites"), members, plan);
+    const auto stated = plan.settings;
     if (what.repeats.empty()) add_defaults_for(!starts_untyped, plan);
+    fit_healing_to_sites(known.at("sites"), stated, plan);
     fit_reader_to_sites(known.at("sites"), plan);
     if (!seen.insert(as_text(plan)).second) plan.nonce = fresh_id();  // a value is given twice
     plans.push_back(signed_json("plan 1", plan, *self_.key));
