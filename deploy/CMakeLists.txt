@@ -7,6 +7,7 @@ starling_sources(command_texts ONLY "cli/inputs/(input_files|swarm_paths)" cli/t
 starling_library(deploy EXCEPT ${commands} firmware/ python/
   ALSO ${command_texts} ${CMAKE_CURRENT_BINARY_DIR}/config/presets.cpp
   DEPENDS starling::actors yaml-cpp $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> crypto)
+target_compile_definitions(starling_deploy PRIVATE STARLING_VERSION="${PROJECT_VERSION}")
 starling_embed(starling_deploy containers/Containerfile containers/Containerfile.python
   systemd/hardening.conf
   server/live/openapi.yaml server/live/page.css server/live/page.html server/live/page.js

@@ -19,6 +19,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 #include "deploy/library/extension/extensions.hpp"
+#include "deploy/library/model_choice.hpp"
 #include "deploy/library/own_host_driver.hpp"
 #include "deploy/modules/privacy/privacy_forecast.hpp"
 #include "deploy/modules/privacy/privacy_service.hpp"
@@ -156,7 +157,7 @@ int describe_model(const describe_arguments& a) {
     return refuse("--json, --measure, --threads and --parameters need a swarm file, and " + a.file +
                   " is a model");
   }
-  const auto model = load_model(a.file);
+  const auto model = load_model(a.file, {}, model_use::describe);
   if (!model) return refuse(model.error());
   std::cout << summary_of(*model->network);
   if (!model->privacy.empty()) std::cout << "\nprivacy: " << printable(model->privacy) << '\n';

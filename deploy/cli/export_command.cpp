@@ -12,6 +12,7 @@
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/cli/identity/agreed_result.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/model_choice.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/networks/pretrained/transformers_export.hpp"
@@ -34,7 +35,7 @@ struct export_arguments {
 int write_onnx(const export_arguments& a) {
   if (!a.parts.empty()) return refuse("--format: parts are joined as transformers or safetensors");
   if (const auto why = unwritable_file(a.output); !why.empty()) return refuse("-o: " + why);
-  const auto model = load_model(a.model);
+  const auto model = load_model(a.model, a.site);
   if (!model) return refuse(model.error());
   const auto file = optimizers::modules().to_onnx(*model, a.site);
   if (!file) return refuse(a.model + ": " + file.error());
@@ -86,6 +87,12 @@ int write_joined(const export_arguments& a) try {
     return refuse("-o: " + a.output + " holds files (accepted: a new or empty folder)");
   std::vector<std::filesystem::path> paths{a.model};
   paths.insert(paths.end(), a.parts.begin(), a.parts.end());
+  for (auto& path : paths) {
+    const auto chosen = choose_model(path, model_use::predict);
+    if (!chosen) return refuse(chosen.error());
+    print_warnings(chosen->warnings);
+    path = chosen->path;
+  }
   const optimizers::stored_model stored(paths);
   if (const auto warning = optimizers::model_of_folder(a.model).warning; !warning.empty())
     print_warnings({a.model + ": " + warning});
@@ -166,7 +173,8 @@ void add_export(CLI::App& program, int& status) {
   auto a = std::make_shared<export_arguments>();
   command
       ->add_option("MODEL", a->model,
-                   "Run folder written by `starling run --report`, or its `model.safetensors`")
+                   "Run folder written by `starling run --report`, a model file in it, or a "
+                   "checkpoint")
       ->required()
       ->type_name("");
   command->add_option("PARTS", a->parts, "Of a split model: the other hosts' run folders")
@@ -183,7 +191,10 @@ void add_export(CLI::App& program, int& status) {
           "--swarm", a->swarm,
           "For `--format result`: your own swarm file, whose `hosts.list` has the keys to trust")
       ->type_name("FILE");
-  command->add_option("--site", a->site, "Build the unit factors of this host into the graph")
+  command
+      ->add_option("--site", a->site,
+                   "Build the unit factors and personal layers of this site into the graph. With "
+                   "`common`, it takes numbers that are already mapped")
       ->type_name("NAME");
   command->footer(
       "The graph uses ONNX opset 17. Its input, `inputs`, takes examples before unit factors and "

@@ -34,8 +34,8 @@ void add_generate(CLI::App& program, int& status) {
   auto a = std::make_shared<generate_arguments>();
   command
       ->add_option("MODEL", a->model,
-                   "Run folder written by `starling run --report`, its `model.safetensors`, "
-                   "or a Hugging Face folder of GPT-2")
+                   "Run folder written by `starling run --report`, a model file in it, "
+                   "a checkpoint, or a Hugging Face folder of GPT-2")
       ->required()
       ->type_name("");
   command->add_option("--prompt", a->prompt, "Text for the model to continue")

@@ -71,7 +71,7 @@ messages::result<std::pair<optimizers::trained_model, optimizers::model_examples
   auto written = table_format(a.sets);
   if (!written) return refused(written.error());
   a.from.written = *std::move(written);
-  auto model = load_model(a.model);
+  auto model = load_model(a.model, a.from.site);
   if (!model && is_model_path(a.from.file)) {
     return refused(model.error() + "\nhint: the model comes first, then the data: " + a.from.file +
                    ' ' + a.model);
@@ -243,8 +243,8 @@ std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {
   auto a = std::make_shared<model_arguments>();
   command
       .add_option("MODEL", a->model,
-                  "Run folder written by `starling run --report`, its `model.safetensors`, or "
-                  "an `.onnx` file")
+                  "Run folder written by `starling run --report`, a model file in it, a "
+                  "checkpoint, or an `.onnx` file")
       ->required()
       ->type_name("");
   command
@@ -257,7 +257,8 @@ std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {
   command
       .add_option(
           "--site", a->from.site,
-          "Apply the unit factors of this host to the input, or its baseline hazard and intercept")
+          "The site of the input: apply its mapping, unit factors and personal layers, or its "
+          "baseline hazard and intercept. With `common`, no site's mapping or factors apply")
       ->type_name("NAME");
   command.add_option("-o,--output", a->output, "Write to this file instead of stdout")
       ->type_name("OUT");

@@ -264,8 +264,15 @@ problem refuse_edition_1(const swarm_file& file, swarm_options as_written,
       "this file does not state every key (it lacks " + *missing + "), and " + edition_1_remedy());
 }
 
-privacy_options::mention privacy_mention(const swarm_file& file) {
+/// `as_written`: before any override.
+privacy_options::mention privacy_mention(const swarm_file& file, const swarm_options& as_written) {
   using mention = privacy_options::mention;
+  // Starling writes every key of the section, also for a run that never asked for privacy.
+  constexpr std::array written{"privacy.epsilon", "privacy.sample_rate", "privacy.clip_quantile",
+                               "privacy.noise_multiplier", "privacy.danger_seeded_noise"};
+  const auto is_stated = [&file](const char* path) { return file.positions.contains(path); };
+  if (!as_written.privacy.enabled() && std::ranges::all_of(written, is_stated))
+    return mention::nothing;
   if (file.positions.contains("privacy.epsilon")) return mention::section;
   for (const auto& entry : file.positions) {
     if (entry.first.starts_with("privacy.")) return mention::keys_without_epsilon;
@@ -305,7 +312,7 @@ messages::result<swarm_file, config_error> read_swarm_document(
   if (!wrong && set == default_set::current && file.options.defaults.named_edition == 1)
     wrong = refuse_edition_1(file, as_written, all);
   if (wrong) return messages::failure{*wrong};
-  file.options.privacy.mentioned = privacy_mention(file);
+  file.options.privacy.mentioned = privacy_mention(file, as_written);
   if (file.options.split.enabled() && !file.positions.contains("topology.kind") &&
       !file.positions.contains("topology"))
     file.options.topology = topology::mesh{};
@@ -356,6 +363,7 @@ std::vector<const key*> keys_to_write(const swarm_options& options) {
                            : one.section == "split"  ? !options.split.enabled()
                            : one.path == "data.name" ? options.data_name.empty()
                                                      : waits && one.path == "rounds.deadline";
+    if (one.path == "swarm.starting_model" && options.starting_model.empty()) continue;
     if (!is_unused) all.push_back(&one);
   }
   return all;

@@ -1,12 +1,16 @@
 #include "deploy/library/model_record.hpp"
 
+#include <utility>
 #include <variant>
 
+#include "actors/core/task/learning.hpp"
 #include "actors/core/task/pretrained_task.hpp"
 #include "deploy/library/extension/installed_model.hpp"
 #include "deploy/library/service/registry.hpp"
+#include "deploy/library/state/interim_models.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/core/model_files/model_metadata.hpp"
 #include "optimizers/core/model_files/own_model.hpp"
@@ -18,10 +22,26 @@ void record_privacy(const privacy_summary& privacy, report_input& report) {
   for (auto& [name, text] : privacy_notes(privacy)) report.inputs[name] = std::move(text);
 }
 
+swarm_options with_own_table(swarm_options options, const std::string& host,
+                             const std::string& data) {
+  auto* const table = std::get_if<dataset::csv>(&options.data);
+  if (table == nullptr || data.empty()) return options;
+  if (actors::tables_of_hosts(options).empty()) {
+    table->path = data;
+    return options;
+  }
+  for (auto& one : options.hosts.list) {
+    if (one.name == host) one.data = data;
+  }
+  return options;
+}
+
 void record_model(const swarm_options& options, const actors::plug_ins& own,
                   const actors::prepared& ready, const std::string& host, report_input& report) {
   const auto& data = ready.data;
   report.inputs = optimizers::notes_on_data(data);
+  if (auto layers = personal_layers_of(options); !layers.empty())
+    report.inputs[optimizers::personal_layers_key] = std::move(layers);
   modules().record_model(options, own, ready, host, report);
   if (!ready.learned || !data.train) return;
   report.inputs[optimizers::reader_key] = optimizers::reader_text(

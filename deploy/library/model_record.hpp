@@ -13,6 +13,10 @@ namespace starling::deploy {
 void record_model(const swarm_options& options, const actors::plug_ins& own,
                   const actors::prepared& ready, const std::string& host, report_input& report);
 
+/// The options with the table that `--data` gives the host of this name. `data` may be empty.
+swarm_options with_own_table(swarm_options options, const std::string& host,
+                             const std::string& data);
+
 /// Puts the guarantee into the metadata of the model file, in place of an earlier one.
 void record_privacy(const privacy_summary& privacy, report_input& report);
 

@@ -5,9 +5,12 @@
 #include <utility>
 
 #include "deploy/library/extension/installed_model.hpp"
+#include "deploy/library/model_choice.hpp"
+#include "deploy/library/saved_model_reader.hpp"
 #include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
+#include "optimizers/inference/model/site_mappings.hpp"
 #include "optimizers/inference/model_examples.hpp"
 
 namespace starling {
@@ -65,9 +68,13 @@ std::optional<optimizers::trained_model> read_bare_parameters(
 }
 
 optimizers::trained_model read_saved_model(const std::filesystem::path& path) {
-  auto read = optimizers::read_trained_model(path, deploy::installed_model);
-  auto bare = read ? std::nullopt : read_bare_parameters(path);
-  return bare ? *std::move(bare) : value_of(std::move(read));
+  auto read = deploy::read_chosen_model(path, deploy::installed_model);
+  if (read) return *std::move(read);
+  const auto chosen = value_of(deploy::choose_model(path, deploy::model_use::predict));
+  auto bare = read_bare_parameters(chosen.path);
+  if (!bare) throw std::runtime_error(read.error());
+  bare->warnings = chosen.warnings;
+  return *std::move(bare);
 }
 
 void require_network(const optimizers::trained_model& model) {
@@ -81,7 +88,7 @@ saved_model::saved_model(const std::filesystem::path& path) : model_(read_saved_
 
 saved_model::saved_model(const std::filesystem::path& path,
                          const std::shared_ptr<const optimizers::model>& own)
-    : model_(value_of(optimizers::read_trained_model(
+    : model_(value_of(deploy::read_chosen_model(
           path, [&own](const std::string&, const optimizers::dataset&) { return own; }))) {}
 
 optimizers::predictions saved_model::predict(std::vector<float> examples,
@@ -93,6 +100,8 @@ optimizers::predictions saved_model::predict(std::vector<float> examples,
   }
   const auto factors = optimizers::choose_factors(model_.units, model_.schema, site);
   if (!factors) throw std::invalid_argument(factors.error());
+  if (const auto why = optimizers::why_numbers_need_mapping(model_, site))
+    throw std::invalid_argument(*why);
   optimizers::dataset all;
   all.features = inputs();
   all.targets.assign(examples.size() / inputs(), std::numeric_limits<float>::quiet_NaN());

@@ -15,10 +15,11 @@ namespace starling {
 /// A model that a run has left, to be asked about new examples. Thread-safe.
 class saved_model {
  public:
-  /// `path`: the folder of a report, its model.safetensors, or an .onnx file. A kind of the
-  /// program's own has to be installed. Throws: std::runtime_error with what is wrong with the
-  /// file, such as a hash that does not match. Of the model of trainer actors only
-  /// `details().parameters` is known, unless their layout is that of an mlp.
+  /// `path`: the folder of a report, a model file in it, a checkpoint, or an .onnx file. A kind of
+  /// the program's own has to be installed. Throws: std::runtime_error with what is wrong, such as
+  /// a hash that does not match, a failed run, or personal layers of several nodes; it names the
+  /// file to take instead. Of the model of trainer actors only `details().parameters` is known,
+  /// unless their layout is that of an mlp.
   explicit saved_model(const std::filesystem::path& path);
   /// The same for a run that was given `own` as its model.
   saved_model(const std::filesystem::path& path,

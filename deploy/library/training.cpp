@@ -110,6 +110,7 @@ training& training::start_from(std::filesystem::path model) & {
 }
 training& training::started_from(const std::filesystem::path& model) & {
   own_.start_notes = deploy::modules().notes_of_model(model);
+  own_.start_path = model.string();
   return *this;
 }
 

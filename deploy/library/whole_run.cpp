@@ -32,9 +32,11 @@
 #include "deploy/library/extension/start_inputs.hpp"
 #include "deploy/library/model_record.hpp"
 #include "deploy/library/start_point.hpp"
+#include "deploy/library/starting_model.hpp"
 #include "deploy/library/state/checkpoint_writer_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
+#include "deploy/library/state/interim_models.hpp"
 #include "deploy/library/state/reputation_file.hpp"
 #include "deploy/library/state/unfinished_run.hpp"
 #include "deploy/library/stored_reader.hpp"
@@ -174,6 +176,9 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
   for (const auto& text : retired_key_warnings(options_))
     tell(run_news::kind::warning, text, {run_cause::ignored_setting});
   reject_outputs_over_inputs(options_, wishes_);
+  check_kept_models(options_, own, wishes_.report.has_value());
+  if (!searches(options_, own))
+    input_.starting_model = check_starting_model(options_, own, wishes_);
   if (wishes_.metrics || wishes_.collector) add_service(modules().open_metrics);
   recording_ = recorder_options_of(wishes_);
   if (wishes_.report) {
@@ -297,10 +302,23 @@ void whole_run::describe(const actors::plug_ins& own) {
   labels_.describe(input_.result);
   part_ = std::dynamic_pointer_cast<const optimizers::partial_model>(ready_.learned);
   if (!part_ && ready_.run.external) part_ = ready_.run.external->shared_part();
-  if (!wishes_.report && !wishes_.on_model) return;
-  input_.configuration = recorded_configuration(own, options_);
+  check_kept_models(options_, own, wishes_.report.has_value());  // a script has started by now
+  input_.starting_model = record_starting_model(input_.starting_model, own, ready_.run);
+  if (!wishes_.report && !wishes_.on_model && !checkpoints_.writes()) return;
   if (part_ || ready_.learned) input_.layout = (part_ ? part_->whole() : *ready_.learned).layout();
-  record_model(options_, own, ready_, wishes_.host ? wishes_.host->name : "", input_);
+  const auto host = wishes_.host.value_or(host_flags{});
+  auto recorded = options_;
+  recorded.starting_model = input_.starting_model;
+  input_.configuration = recorded_configuration(own, recorded);
+  record_model(with_own_table(std::move(recorded), host.name, host.data), own, ready_, host.name,
+               input_);
+  const auto models =
+      std::make_shared<const interim_models>(input_, options_.name, part_, own.python_arrays);
+  checkpoints_.embed([models](const actors::checkpoint& saved) { return models->files_of(saved); });
+  recording_.model_file = [models](const messages::tensor& model) {
+    return models->file_of(model);
+  };
+  if (!wishes_.report && !wishes_.on_model) return;
   if (const auto* net = std::get_if<model::network>(&options_.model);
       net != nullptr && !net->embedder.empty()) {
     auto bytes = read_whole(net->embedder);

@@ -8,13 +8,16 @@
 #include <vector>
 
 #include "deploy/library/extension/installed_model.hpp"
+#include "deploy/library/model_choice.hpp"
 #include "deploy/library/saved_model.hpp"
+#include "deploy/library/saved_model_reader.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/verify_run.hpp"
 #include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/inference/model_examples.hpp"
 
 namespace starling::python {
@@ -30,7 +33,7 @@ std::vector<std::string> printable_texts(std::vector<std::string> texts) {
 
 object load_model(const object& arguments) {
   // Unlike `saved_model(path)` this rejects bare parameters, which the functions below cannot use.
-  auto read = optimizers::read_trained_model(arguments[0].as_text(), deploy::installed_model);
+  auto read = deploy::read_chosen_model(arguments[0].as_text(), deploy::installed_model);
   if (!read) throw std::runtime_error(read.error());
   auto model = std::make_unique<saved_model>(std::in_place, *std::move(read));
   const auto& details = model->details();
@@ -43,6 +46,26 @@ object load_model(const object& arguments) {
   loaded.set("parameters", view_of(details.parameters));
   loaded.set("handle", to_capsule(std::move(model), model_capsule));
   return loaded;
+}
+
+/// Arguments: path. Returns what to read, and warnings.
+object choose_model_file(const object& arguments) {
+  const auto chosen = deploy::choose_model(arguments[0].as_text(), deploy::model_use::predict);
+  if (!chosen) throw std::runtime_error(chosen.error());
+  auto found = object::dict();
+  found.set("path", chosen->path.string());
+  found.set("warnings", printable_texts(chosen->warnings));
+  found.set("remarks", printable_texts(chosen->remarks));
+  return found;
+}
+
+/// Arguments: path. Returns the bytes of that file of a checkpoint; None for any other file.
+object read_from_checkpoint(const object& arguments) {
+  const auto path = arguments[0].as_text();
+  if (!optimizers::is_checkpoint(optimizers::containing_file(path))) return {};
+  const auto bytes = optimizers::read_saved_file(path);
+  if (!bytes) throw std::invalid_argument(bytes.error());
+  return to_bytes(std::as_bytes(std::span(*bytes)));
 }
 
 /// Calls `compute` without the GIL, and returns its predictions as a dict.
@@ -143,6 +166,8 @@ object verify_directory(const object& arguments) {
 
 PyMethodDef* model_functions() {
   static PyMethodDef functions[] = {function_entry<load_model>("load_model"),
+                                    function_entry<choose_model_file>("choose_model"),
+                                    function_entry<read_from_checkpoint>("read_from_checkpoint"),
                                     function_entry<predict>("predict"),
                                     function_entry<predict_file>("predict_file"),
                                     function_entry<predict_table>("predict_table"),

@@ -14,6 +14,7 @@
 #include "deploy/report/table_report.hpp"
 #include "deploy/report/verify_run.hpp"
 #include "messages/security/files/encrypted_input.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 
@@ -108,7 +109,7 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
     const auto name = "personal-" + std::to_string(one.node) + ".safetensors";
     if (one.model.empty() || input.beside_model.contains(name)) continue;
     auto notes = input.inputs;
-    notes.erase("personal_layers");  // it names those that a model lacks
+    notes.erase(optimizers::personal_layers_key);  // it names those that a model lacks
     visit(name, optimizers::to_safetensors(one.model.values(), input.layout, notes));
   }
   for (const auto& [name, content] : input.beside_model) visit(name, content);

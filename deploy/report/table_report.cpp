@@ -8,6 +8,7 @@
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/run_json.hpp"
 #include "optimizers/core/data/table_summary.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 
 namespace starling::deploy {
 
@@ -39,14 +40,19 @@ std::string rows_sentence(const optimizers::table_summary& table, bool is_host) 
 
 std::string run_json(const report_input& input) {
   auto text = to_json(input.result, input.diagnosis);
-  if (!input.table) return text;
+  text.erase(text.rfind("\n}"));
+  text += ",\n  \"starling_version\": \"" STARLING_VERSION "\"";
+  if (!input.starting_model.empty())
+    text += ",\n  \"starting_model\": \"" + input.starting_model + '"';
+  if (input.inputs.contains(optimizers::personal_layers_key))
+    text += ",\n  \"personal_layers\": true";
+  if (!input.table) return text + "\n}\n";
   const auto& table = *input.table;
   nlohmann::ordered_json all{{"name", table.name},
                              {"train_rows", table.train},
                              {"validation_rows", table.validation},
                              {"test_rows", table.test}};
   for (const auto& column : table.columns) all["columns"].push_back(column_entry(column));
-  text.erase(text.rfind("\n}"));
   return text +
          ",\n  \"table\": " + all.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
          "\n}\n";

@@ -24,6 +24,7 @@
 #include "optimizers/datasets/picture/picture_folder.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/inference/inputs/site_factors.hpp"
+#include "optimizers/inference/model/site_mappings.hpp"
 #include "optimizers/inference/model_tables.hpp"
 
 namespace starling::optimizers {
@@ -293,6 +294,10 @@ result<model_examples, std::string> read_examples(const trained_model& model,
   auto record = read_splits(model);
   const auto splits = record ? *record : std::vector<held_out_split>();
   const auto kind = from.table || from.file == "-" ? file_kind::table : kind_of(from.file);
+  if (kind != file_kind::table) {
+    if (const auto unmapped = why_numbers_need_mapping(model, from.site))
+      return failure{from.file + ": " + *unmapped};
+  }
   auto read = kind == file_kind::pictures ? read_picture_files(model, from)
               : kind != file_kind::table  ? read_arrays(model, from, kind, *factors)
                                           : read_model_table(model, from, *factors, splits);

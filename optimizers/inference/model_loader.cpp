@@ -12,6 +12,7 @@
 #include "messages/security/files/encrypted_input.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/core/gradient/gradient_learner.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/core/model_files/own_model.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
@@ -24,6 +25,7 @@
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 #include "optimizers/inference/inputs/site_factors.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
+#include "optimizers/inference/model/site_mappings.hpp"
 #include "optimizers/networks/build_network.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
 #include "optimizers/reinforcement/policies/policy_metadata.hpp"
@@ -98,7 +100,7 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
     return failure{path.string() + ": holds no " + file_name.filename().string() +
                    ", as starling run --report leaves where a model is learned"};
   }
-  const auto bytes = read_whole(file_name);
+  const auto bytes = read_saved_file(file_name);
   if (!bytes) return failure{bytes.error()};
   if (messages::is_sealed_file(*bytes)) {
     return failure{messages::decrypt_advice(path.string(), *bytes)};
@@ -109,7 +111,7 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   if (!file && bytes->find('{', header_start) != header_start) {
     return failure{name +
                    ": is not a safetensors file, so it is no model (accepted: a folder that "
-                   "--report has written, or its model.safetensors)"};
+                   "--report has written, its model.safetensors, or a checkpoint)"};
   }
   if (!file) {
     return failure{name +
@@ -361,10 +363,17 @@ result<trained_model, std::string> read_trained_model(const std::filesystem::pat
   std::string name;
   const auto file = read_model_file(path, name);
   if (!file) return failure{file.error()};
-  const auto folder = std::filesystem::path(name).parent_path();
-  auto model = to_trained_model(*file, folder, own);
+  const auto container = containing_file(name);
+  auto model = to_trained_model(*file, container.parent_path(), own);
   if (!model) return failure{name + ": " + model.error()};
+  const auto folder = is_checkpoint(container) ? container : container.parent_path();
   model->folder = folder.empty() ? "." : folder;
+  if (const auto mappings = model->folder / mappings_file_name; has_saved_file(mappings)) {
+    const auto text = read_saved_file(mappings);
+    if (!text) return failure{text.error()};
+    if (const auto why = adopt_mappings(*text, *model))
+      return failure{mappings.string() + ": " + *why};
+  }
   auto sites = read_site_factors(model->folder);
   if (!sites) return failure{sites.error()};
   if (sites->empty()) return model;
@@ -445,7 +454,8 @@ std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
   if (other_inputs) return warnings;
   auto schema = notes->schema;
   schema.scaling = data.scaling;
-  const auto folder = std::filesystem::path(name).parent_path();
+  const std::filesystem::path saved = name;
+  const auto folder = is_checkpoint(saved) ? saved : saved.parent_path();
   name += ": ";
   if (!schema.inputs.empty() && !(schema.typed && data.schema) && has_other_split(folder, data)) {
     warnings.push_back(

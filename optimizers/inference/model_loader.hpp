@@ -29,7 +29,8 @@ messages::result<trained_model, std::string> to_trained_model(
     const safetensors_model& file, const std::filesystem::path& folder = {},
     const model_factory& own = {});
 
-/// `path`: a run's folder, a Hugging Face folder of GPT-2, or the model.safetensors of either.
+/// `path`: a run's folder, a Hugging Face folder of GPT-2, the model.safetensors of either, or a
+/// checkpoint.
 /// Errors: as above, with the file's name; its hashes do not match.
 messages::result<trained_model, std::string> read_trained_model(const std::filesystem::path& path,
                                                                 const model_factory& own = {});

@@ -1,13 +1,17 @@
 #include "optimizers/inference/model_tables.hpp"
 
+#include <algorithm>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "messages/text/number_format.hpp"
 #include "optimizers/core/data/input_file.hpp"
 #include "optimizers/core/data/table_reader.hpp"
+#include "optimizers/datasets/dictionary/mapping.hpp"
 #include "optimizers/datasets/formats/json_lines.hpp"
 #include "optimizers/datasets/formats/xlsx.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
@@ -15,6 +19,7 @@
 #include "optimizers/datasets/text/sentences.hpp"
 #include "optimizers/inference/inputs/model_reader.hpp"
 #include "optimizers/inference/inputs/site_table.hpp"
+#include "optimizers/inference/model/site_mappings.hpp"
 
 namespace starling::optimizers {
 
@@ -164,6 +169,55 @@ result<model_examples, data_error> read_by_fitting_reader(
   return rows;
 }
 
+/// Whether the table has other columns than a mapping, or the lack of one, expects.
+bool is_other_layout(const data_error& error) {
+  return error.why.cause == run_cause::missing_column ||
+         error.why == attribution{run_cause::bad_setting, "data.mapping"};
+}
+
+bool are_same_examples(const dataset& a, const dataset& b) {
+  const auto same = [](const std::vector<float>& x, const std::vector<float>& y) {
+    return std::ranges::equal(std::as_bytes(std::span(x)), std::as_bytes(std::span(y)));
+  };
+  return same(a.inputs, b.inputs) && same(a.targets, b.targets);
+}
+
+/// Reads the table with each mapping that may be its own, and asks for the site if that matters.
+/// `read`: takes a mapping, or null.
+template <class Read>
+result<model_examples, data_error> read_with_stored_mapping(const trained_model& model,
+                                                            const examples_source& source,
+                                                            const Read& read) {
+  const auto mappings = possible_mappings(model, source.site);
+  std::optional<result<model_examples, data_error>> fitting;
+  std::optional<data_error> misfit;
+  for (const auto& mapping : mappings) {
+    auto rows = read(mapping);
+    if (!rows && is_other_layout(rows.error())) {
+      misfit = rows.error();
+    } else if (!fitting) {
+      fitting.emplace(std::move(rows));
+    } else if (rows && *fitting ? !are_same_examples(rows->examples, (*fitting)->examples)
+                                : rows || *fitting) {
+      return failure{
+          data_error{.file = source.written.path.string(),
+                     .expected = "the name of the table's site, as in --site NAME (accepted: " +
+                                 mapping_choices(model) + ")",
+                     .found = "none, and the sites' mappings read it differently",
+                     .unit = data_error::place::line,
+                     .why = {run_cause::bad_setting, "data.mapping"}}};
+    }
+  }
+  if (fitting) return *std::move(fitting);
+  auto unmapped = read(nullptr);
+  if (!unmapped && misfit) return failure{*misfit};
+  if (unmapped) {
+    unmapped->remarks.emplace_back(
+        "the table has the model's own column names, so the run's mapping is not applied");
+  }
+  return unmapped;
+}
+
 }  // namespace
 
 bool is_workbook_file(const std::string& name) {
@@ -195,7 +249,14 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
   // Both readers give a model the same inputs from JSON, which is what a server receives.
   if (source.written.reader == reader_version::unspecified && !looks_like_json(*bytes))
     return read_by_fitting_reader(*std::move(bytes), model, source, factors, splits);
-  auto rows = read_model_rows(*std::move(bytes), model, source, factors, splits);
+  const auto read_with = [&](const site_mappings::mapped_type& mapping) {
+    auto mapped = source;
+    mapped.written.stored_mapping = mapping;
+    return read_model_rows(*bytes, model, std::move(mapped), factors, splits);
+  };
+  auto rows = model.mappings.empty() || !mapping_file_of(source.written).empty()
+                  ? read_model_rows(*std::move(bytes), model, source, factors, splits)
+                  : read_with_stored_mapping(model, source, read_with);
   if (!rows) return rows;
   rows->reader = source.written.reader;
   if (auto text = ignored_reader_warning(recorded, from.written.reader); !text.empty())

@@ -10,6 +10,7 @@
 #include "optimizers/core/model_files/own_model.hpp"
 #include "optimizers/core/models/mlp.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
+#include "optimizers/inference/model/site_mappings.hpp"
 #include "optimizers/networks/network.hpp"
 #include "optimizers/onnx/format/onnx_graph.hpp"
 #include "optimizers/onnx/format/onnx_hash.hpp"
@@ -144,6 +145,7 @@ messages::result<std::string, std::string> to_onnx(const trained_model& model,
   }
   const auto factors = choose_factors(model.units, model.schema, site);
   if (!factors) return messages::failure{factors.error()};
+  if (const auto why = why_numbers_need_mapping(model, site)) return messages::failure{*why};
   const auto units = factors_by_input(*factors, model.schema);
   if (!units) return messages::failure{units.error()};
   const float* const w = model.parameters.values().data();

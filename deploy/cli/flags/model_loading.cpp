@@ -4,6 +4,8 @@
 
 #include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/library/extension/installed_model.hpp"
+#include "deploy/library/model_choice.hpp"
+#include "deploy/library/saved_model_reader.hpp"
 #include "deploy/report/figures/figures.hpp"
 
 namespace starling::deploy {
@@ -16,8 +18,10 @@ void print_warnings(const std::vector<std::string>& warnings) {
   }
 }
 
-messages::result<optimizers::trained_model, std::string> load_model(const std::string& path) {
-  auto model = optimizers::read_trained_model(path, installed_model);
+messages::result<optimizers::trained_model, std::string> load_model(const std::string& path,
+                                                                    const std::string& site,
+                                                                    model_use use) {
+  auto model = read_chosen_model(path, installed_model, use, site);
   if (model) print_warnings(model->warnings);
   return model;
 }

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/datasets/array/idx_folder.hpp"
@@ -117,6 +118,8 @@ class input_file_list {
     }
     add_if_present(file.parent_path() / optimizers::held_out_file_name);
     add_if_present(file.parent_path() / optimizers::embedder_file_name);
+    add_if_present(file.parent_path() / optimizers::mappings_file_name);
+    add_if_present(file.parent_path() / "run.json");  // whether the run has failed
   }
 
   std::map<path, local_input> files_;

@@ -161,6 +161,12 @@ std::vector<key> operation_keys() {
                whole<std::uint64_t>(0, count_max),
                "The number of rounds between evaluations. 0 evaluates only after the last round.",
                [](auto& o) { return &o.evaluation.every; }));
+  all.push_back(make_key({"evaluation.keep_every", set_by::file, hold::free, scope::training},
+                         whole<std::uint64_t>(0, count_max),
+                         "The run folder keeps the model of every Nth round as "
+                         "`round-R.safetensors`. N must be a multiple of `every`. 0 keeps only "
+                         "the final model.",
+                         [](auto& o) { return &o.evaluation.keep_every; }));
   all.push_back(make_key({"evaluation.samples", set_by::anybody, hold::free, scope::training},
                          whole<std::size_t>(0, count_max),
                          "Evaluate on so many held-out examples, in which each site and class has "

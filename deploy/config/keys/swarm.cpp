@@ -21,6 +21,11 @@ void add_swarm(std::vector<key>& all) {
                          whole<std::uint64_t>(0, std::numeric_limits<std::uint64_t>::max()),
                          "The random seed. All randomness in a run derives from it.",
                          [](auto& o) { return &o.seed; }));
+  all.push_back(make_key({"swarm.starting_model", set_by::file, hold::free, scope::training},
+                         text(64, true),
+                         "The hash of the model that `--start-from` must name. A run writes it "
+                         "into the `swarm.yaml` of its folder.",
+                         [](auto& o) { return &o.starting_model; }));
   all.push_back(edition_key());
 }
 

@@ -1,8 +1,13 @@
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <format>
 #include <set>
 #include <string>
+#include <string_view>
+#include <system_error>
 
 #include "actors/audit/log/log_reader.hpp"
 #include "actors/audit/log/log_records.hpp"
@@ -45,6 +50,7 @@ messages::result<actors::manifest, std::string> manifest_in(const std::filesyste
 /// What the run has made of its result, by the names of a manifest. Other files are the user's.
 std::set<std::string> result_files_in(const std::filesystem::path& folder) {
   auto names = run_file_names();
+  names.merge(round_models_in(folder));
   actors::log_reader log([](const auto&) {});
   static_cast<void>(actors::read_pieces(folder / actors::audit_log_file,
                                         [&](std::string_view piece) { log.read(piece); }));
@@ -58,11 +64,41 @@ std::set<std::string> result_files_in(const std::filesystem::path& folder) {
 }  // namespace
 
 const std::set<std::string>& run_file_names() {
-  static const std::set<std::string> names{
-      "run.json",    "model.safetensors", "held_out.json",           "rounds.csv",
-      "audit.jsonl", "topology.json",     "objective.json",          "results.json",
-      "report.html", "swarm.yaml",        "swarm_model.safetensors", "prefer_swarm_model.txt",
-      "inputs.txt",  "evaluations.csv",   "host_model.safetensors",  "no_agreed_model.txt"};
+  static const std::set<std::string> names{"run.json",
+                                           "model.safetensors",
+                                           "held_out.json",
+                                           "rounds.csv",
+                                           "audit.jsonl",
+                                           "topology.json",
+                                           "objective.json",
+                                           "results.json",
+                                           "report.html",
+                                           "swarm.yaml",
+                                           "swarm_model.safetensors",
+                                           "prefer_swarm_model.txt",
+                                           "inputs.txt",
+                                           "evaluations.csv",
+                                           "mappings.json",
+                                           "host_model.safetensors",
+                                           "no_agreed_model.txt"};
+  return names;
+}
+
+std::string round_model_name(std::uint64_t round) {
+  return std::format("round-{}.safetensors", round);
+}
+
+std::set<std::string> round_models_in(const std::filesystem::path& folder) {
+  constexpr std::string_view prefix = "round-";
+  std::set<std::string> names;
+  std::error_code missing;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, missing)) {
+    const auto name = entry.path().filename().string();
+    if (!name.starts_with(prefix)) continue;
+    std::uint64_t round = 0;
+    std::from_chars(name.data() + prefix.size(), name.data() + name.size(), round);
+    if (name == round_model_name(round)) names.insert(name);
+  }
   return names;
 }
 

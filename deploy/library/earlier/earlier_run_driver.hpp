@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <set>
 #include <string>
@@ -17,6 +18,11 @@ const std::set<std::string>& run_file_names();
 /// its results from `folder`. Where no folder can be made beside it, the copy is FOLDER/earlier.N.
 /// Returns the copy.
 std::filesystem::path move_run_aside(const std::filesystem::path& folder);
+
+/// The name of the file that `evaluation.keep_every` writes for a round.
+std::string round_model_name(std::uint64_t round);
+/// The names of such files in a folder.
+std::set<std::string> round_models_in(const std::filesystem::path& folder);
 
 /// Moves these files and directories of `folder` to such a place, with its manifest. Returns the
 /// place; empty if none of them exists.

@@ -1,6 +1,7 @@
 #include "deploy/library/extension/start_model.hpp"
 
 #include <fstream>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <span>
 #include <string>
@@ -14,7 +15,9 @@
 #include "messages/security/files/encrypted_input.hpp"
 #include "messages/types/content_hash.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/core/model_files/safetensors_header.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/inference/model_loader.hpp"
 #include "optimizers/networks/pretrained/pretrained_model.hpp"
@@ -39,7 +42,7 @@ messages::result<messages::tensor, std::string> read_flat_parameters(std::filesy
     }
   }
   if (std::filesystem::is_directory(path, unknown)) path = optimizers::main_model_file(path);
-  const auto bytes = read_whole(path);
+  const auto bytes = optimizers::read_saved_file(path);
   if (!bytes) return messages::failure{bytes.error()};
   if (messages::is_sealed_file(*bytes)) {
     return messages::failure{messages::decrypt_advice(path.string(), *bytes)};
@@ -133,6 +136,10 @@ std::string start_fingerprint(const swarm_options& options, const actors::plug_i
 
 std::map<std::string, std::string> notes_of_model(std::filesystem::path path) {
   constexpr std::uint64_t header_bytes_max = 100'000'000;  // of the format
+  if (optimizers::is_checkpoint(optimizers::containing_file(path))) {
+    auto embedded = optimizers::read_safetensors_header(path);
+    return embedded ? std::move(embedded->metadata) : std::map<std::string, std::string>();
+  }
   std::error_code unknown;
   if (std::filesystem::is_directory(path, unknown)) {
     const auto first = optimizers::model_files_in(path).front();

@@ -111,6 +111,16 @@ bool take_parts(const json& sizes, unread_body& body, parts& out) {
   return true;
 }
 
+bool skip_files(const json& files, unread_body& body) {
+  if (!files.is_array()) return files.is_null();
+  for (const auto& one : files) {
+    const json& size = json_member(one, "size");
+    if (!size.is_number_unsigned() || size.get<std::uint64_t>() > body.size()) return false;
+    body.at += size.get<std::size_t>();
+  }
+  return true;
+}
+
 /// What version 3 adds; each part may be missing.
 bool take_additions(const json& head, unread_body& body, actors::checkpoint& out) {
   const json& extras = json_member(head, "extras");
@@ -125,7 +135,8 @@ bool take_additions(const json& head, unread_body& body, actors::checkpoint& out
   return (host.is_null() || host.is_string()) &&
          (extras.is_null() || take_parts(extras, body, out.extras)) &&
          (progress.is_null() || take_part(progress, body, out.progress)) &&
-         (snapshot.is_null() || take_part(snapshot, body, out.snapshot));
+         (snapshot.is_null() || take_part(snapshot, body, out.snapshot)) &&
+         skip_files(json_member(head, "files"), body);
 }
 
 json sizes_of(const parts& all) {
@@ -248,19 +259,20 @@ std::string difference_in_experience(const data_names& recorded, const data_name
 }
 
 std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm,
-                             const data_names& names) {
+                             const data_names& names, const checkpoint_files& files) {
   std::string out;
   const auto append = [&out](std::string_view piece) {
     out += piece;
     return true;
   };
-  if (!stream_checkpoint(what, swarm, names, append))
+  if (!stream_checkpoint(what, swarm, names, append, files))
     throw std::runtime_error("a saved state cannot be read");
   return out;
 }
 
 bool stream_checkpoint(const actors::checkpoint& what, std::string_view swarm,
-                       const data_names& names, const std::function<bool(std::string_view)>& take) {
+                       const data_names& names, const std::function<bool(std::string_view)>& take,
+                       const checkpoint_files& files) {
   json head = {{"swarm", swarm}, {"round", what.round.value}, {"sizes", sizes_of(what.states)}};
   if (!what.memories.empty()) head["memories"] = sizes_of(what.memories);
   if (!what.extras.empty()) head["extras"] = sizes_of(what.extras);
@@ -270,6 +282,11 @@ bool stream_checkpoint(const actors::checkpoint& what, std::string_view swarm,
   if (!what.host.empty()) head["host"] = what.host;
   if (!names.inputs.empty()) head["inputs"] = names.inputs;
   if (!names.classes.empty()) head["classes"] = names.classes;
+  for (const auto& [name, content] : files) {
+    json entry{{"name", name}, {"size", content.size()}};
+    if (!name.ends_with(".safetensors")) entry["hash"] = hash_of(content);
+    head["files"].push_back(std::move(entry));
+  }
   for (const auto& [member, rest] : what.state_rests)
     head["sizes"][member] = what.states[member].size() + rest->size();
   const auto line = '\n' + checkpoint_json_text(head) + '\n';
@@ -283,7 +300,8 @@ bool stream_checkpoint(const actors::checkpoint& what, std::string_view swarm,
       if (!pass(what.states[i]) || (rest && !for_each_piece(*rest, 0, to))) return false;
     }
     return std::ranges::all_of(what.memories, pass) && std::ranges::all_of(what.extras, pass) &&
-           pass(what.progress) && pass(what.snapshot);
+           pass(what.progress) && pass(what.snapshot) &&
+           std::ranges::all_of(files, [&to](const auto& file) { return to(file.second); });
   };
   messages::content_hash hash;
   const auto add = [&hash](std::string_view piece) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,14 +35,18 @@ std::string difference_in_names(const data_names& recorded, const data_names& no
 /// hash of the logged episodes.
 std::string difference_in_experience(const data_names& recorded, const data_names& now);
 
+/// By name: the files that make a checkpoint a model. Reading a checkpoint skips them.
+using checkpoint_files = std::map<std::string, std::string>;
+
 /// Version 3 of the format, see docs/reference/checkpoint.md: its name, a hash of all that follows,
 /// a line of JSON, and the parts that the line lists, one after the other.
 std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm,
-                             const data_names& names = {});
+                             const data_names& names = {}, const checkpoint_files& files = {});
 
 /// The same bytes, piece by piece. False: `take` has returned that, or a state cannot be read.
 bool stream_checkpoint(const actors::checkpoint& what, std::string_view swarm,
-                       const data_names& names, const std::function<bool(std::string_view)>& take);
+                       const data_names& names, const std::function<bool(std::string_view)>& take,
+                       const checkpoint_files& files = {});
 
 /// As `read_checkpoint`, but large states of the first `nodes` members stay in the file. Returns
 /// nothing unless the file is of version 3, and not sealed.

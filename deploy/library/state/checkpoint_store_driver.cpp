@@ -121,13 +121,14 @@ checkpoint_store checkpoint_store::at(std::filesystem::path path) const {
 }
 
 std::string checkpoint_store::write(const actors::checkpoint& what) const try {
+  const auto files = files_of_ ? files_of_(what) : checkpoint_files();
   if (!key_ && !what.state_rests.empty()) {
     actors::pending_file file(path_, actors::pending_file::reader::expected);
     const auto problem = file.write_pieces(
-        [&](const auto& take) { return stream_checkpoint(what, swarm_.now, names_, take); });
+        [&](const auto& take) { return stream_checkpoint(what, swarm_.now, names_, take, files); });
     return problem.empty() ? file.publish(true) : problem;
   }
-  auto bytes = checkpoint_bytes(what, swarm_.now, names_);
+  auto bytes = checkpoint_bytes(what, swarm_.now, names_, files);
   if (key_) bytes = messages::seal_file(bytes, *key_, fresh_salt());
   if (key_ && bytes.size() > std::numeric_limits<std::uint32_t>::max())
     return path_.string() +

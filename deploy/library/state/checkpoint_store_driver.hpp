@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -51,6 +52,11 @@ class checkpoint_store {
   /// The names that `write` records from now on.
   void record(data_names names) { names_ = std::move(names); }
 
+  /// From now on `write` adds the files that this makes of a checkpoint.
+  void embed(std::function<checkpoint_files(const actors::checkpoint&)> make) {
+    files_of_ = std::move(make);
+  }
+
   /// Whole or not at all, in place of the one before. Returns what is wrong, or nothing.
   [[nodiscard]] std::string write(const actors::checkpoint& what) const;
 
@@ -66,6 +72,7 @@ class checkpoint_store {
   std::filesystem::path path_;
   swarm_names swarm_;
   data_names names_;
+  std::function<checkpoint_files(const actors::checkpoint&)> files_of_;
   bool writes_ = false;
   std::size_t streamed_ = 0;
   std::string section_ = "checkpoint";             ///< The one that names the key, for messages.

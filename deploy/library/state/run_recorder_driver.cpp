@@ -12,6 +12,7 @@
 #include "actors/audit/encryption/sealed_records.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/task/learning.hpp"
+#include "actors/system/pending_file_driver.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/retired_keys.hpp"
 #include "deploy/config/swarm_file.hpp"
@@ -89,6 +90,13 @@ std::string accessed_source(const actors::prepared& ready, const std::string& na
   return (host != nullptr ? actors::data_of(*host, *path) : *path).string();
 }
 
+/// Before the run, so that they also expire if it is killed.
+void cover_round_models(const swarm_options& options, actors::retention_policy& policy) {
+  const auto every = options.evaluation.keep_every;
+  for (auto round = every; every > 0 && round <= options.rounds.max; round += every)
+    policy.files.insert(round_model_name(round));
+}
+
 }  // namespace
 
 std::string recorded_configuration(const actors::plug_ins& own, const swarm_options& options) {
@@ -98,6 +106,7 @@ std::string recorded_configuration(const actors::plug_ins& own, const swarm_opti
   std::vector<const key*> said;
   for (const key& one : keys()) {
     if (one.is_retired && !is_needed_in_file(one, options)) continue;
+    if (one.path == "swarm.starting_model" && options.starting_model.empty()) continue;
     if (std::ranges::find(without, one.section) == without.end()) said.push_back(&one);
   }
   return text + to_yaml(options, said);
@@ -135,12 +144,15 @@ run_recorder::run_recorder(recorder_options options, const report_input& describ
   log_ = std::make_shared<actors::audit_log>(std::move(log));
   if (settings.host) actors::modules().cosign_log(settings, log_);
   if (!options_.directory) return;
+  if (options_.retention) cover_round_models(ready.run.options, *options_.retention);
   log_start(described, ready);
   if (ready.run.options.compliance.log_access) log_access(ready);
   follow_rounds(ready.run, settings);
   must_keep_earlier_ = has_earlier_report();
   if (must_keep_earlier_) return;
-  const auto kept = move_aside(*options_.directory, run_file_names());
+  auto replaced_files = run_file_names();
+  if (options_.resumed_from.empty()) replaced_files.merge(round_models_in(*options_.directory));
+  const auto kept = move_aside(*options_.directory, replaced_files);
   if (!kept.empty() && options_.on_remark)
     options_.on_remark("the files that this run would replace are now in " + kept.string());
   log_->flush();
@@ -160,6 +172,39 @@ void run_recorder::keep_earlier_run(const std::string& run_id) {
   }
   const auto copy = move_run_aside(*options_.directory);
   if (options_.on_remark) options_.on_remark("the earlier run is now in " + copy.string());
+}
+
+void run_recorder::keep_good_result(const report_input& input) const {
+  const auto ending = input.result.stopped_by;
+  if (!options_.directory || is_success(ending) || ending == stop_reason::interrupted) return;
+  auto text = read_whole(*options_.directory / "run.json");
+  if (!text) return;
+  if (options_.key) {
+    if (auto opened = options_.key->open(*text)) *text = *std::move(opened);
+  }
+  const auto earlier = from_json(*text);
+  if (!earlier) return;
+  // After any other failure, the model is that of the stop or a later one.
+  const bool loses_stop = earlier->stopped_by == stop_reason::interrupted &&
+                          (ending == stop_reason::diverged || input.result.model.empty());
+  if (!earlier->succeeded() && !loses_stop) return;
+  auto names = run_file_names();
+  for_each_run_file(input, [&](const std::string& name, std::string_view) { names.insert(name); });
+  names.erase("swarm.yaml");  // this run may have been started with it
+  const auto kept = move_aside(*options_.directory, names);
+  if (options_.on_remark) options_.on_remark("the earlier result is now in " + kept.string());
+}
+
+void run_recorder::write_round_model(std::uint64_t round, const messages::tensor& model) {
+  if (!options_.directory) return;
+  const auto name = round_model_name(round);
+  auto bytes = options_.model_file(model);
+  if (options_.key) bytes = options_.key->seal_repeatably(name, bytes);
+  actors::remove_abandoned_parts(*options_.directory / name);
+  const auto written = write_whole(*options_.directory / name, bytes);
+  if (written || !unwritten_model_.empty()) return;
+  unwritten_model_ = written.error();
+  if (options_.on_problem) options_.on_problem(unwritten_model_);
 }
 
 run_recorder::~run_recorder() {
@@ -220,7 +265,9 @@ void run_recorder::follow_rounds(actors::plan& run, actors::run_settings& settin
   run.on_decision = [this](const audit_record& decision) {
     log_->append(actors::decision_record(decision));
   };
-  run.on_round_model = [this](std::uint64_t round, const messages::tensor& parameters) {
+  run.on_round_model = [this, every = run.options.evaluation.keep_every](
+                           std::uint64_t round, const messages::tensor& parameters) {
+    if (every > 0 && round % every == 0) kept_models_[round] = parameters;
     messages::content_hash hash;
     hash.add(parameters.bytes());
     model_hashes_[round] = hash.hex();
@@ -228,6 +275,8 @@ void run_recorder::follow_rounds(actors::plan& run, actors::run_settings& settin
   settings.on_round = [this, hosts = listed_host_names(run),
                        next = std::move(settings.on_round)](const round_report& round) {
     keep_earlier_run(round.run_id);
+    if (const auto kept = kept_models_.extract(round.round))
+      write_round_model(round.round, kept.mapped());
     const auto hash = model_hashes_.extract(round.round);
     if (access_) append_all(access_->round_closed(round.round));
     log_->append(actors::round_record(round, hosts, hash ? hash.mapped() : std::string()));
@@ -245,7 +294,13 @@ void run_recorder::conclude(const report_input& input) {
                    !result.succeeded() && has_earlier_report();
   if (!options_.directory || keeps_earlier_) return log_->finish();
   keep_earlier_run(result.run_id);
+  keep_good_result(input);
   actors::file_digests files;
+  for (const auto& name : round_models_in(*options_.directory)) {
+    if (const auto digest = actors::digest_of_file(*options_.directory / name))
+      files[name] = digest->sha256;
+    if (options_.retention) options_.retention->files.insert(name);
+  }
   for_each_run_file(input, [&](const std::string& name, std::string_view content) {
     const auto& key = options_.key;
     files[name] = key ? actors::digest_of(key->seal_repeatably(name, content)).sha256
@@ -276,7 +331,8 @@ std::string run_recorder::sign_directory() {
     if (name.starts_with("earlier.") && entry.is_directory(unknown))
       options_.unlisted.push_back(name + '/');
   }
-  return actors::write_manifest(*options_.directory, options_.signer, options_.unlisted);
+  problem = actors::write_manifest(*options_.directory, options_.signer, options_.unlisted);
+  return problem.empty() ? unwritten_model_ : problem;
 }
 
 }  // namespace starling::deploy

@@ -43,6 +43,8 @@ struct recorder_options {
   std::optional<actors::retention_policy> retention{};
   std::function<void(const std::string&)> on_remark{};
   std::function<void(const std::string& host, const std::string& finding)> on_finding{};
+  /// Makes the files of `evaluation.keep_every`.
+  std::function<std::string(const messages::tensor&)> model_file{};
 };
 
 /// Keeps the audit log of one run, and signs its directory. On a host without a directory it still
@@ -75,11 +77,16 @@ class run_recorder {
 
   /// Before the run first writes to its directory. A resumed run continues its own report.
   void keep_earlier_run(const std::string& run_id);
+  /// A continued run that fails would replace the model that the folder has from before.
+  void keep_good_result(const report_input& input) const;
+  void write_round_model(std::uint64_t round, const messages::tensor& model);
 
   recorder_options options_;
   bool must_keep_earlier_ = false;
   std::shared_ptr<actors::audit_log> log_;
   std::map<std::uint64_t, std::string> model_hashes_;  ///< Of rounds that are about to be reported.
+  std::map<std::uint64_t, messages::tensor> kept_models_;  ///< Likewise.
+  std::string unwritten_model_;  ///< Why the first of those could not be written.
   std::optional<actors::access_trail> access_;
   bool keeps_earlier_ = false;
 };

@@ -1,13 +1,22 @@
 #include "deploy/modules/inference/input_record.hpp"
 
+#include <memory>
+#include <string>
+#include <system_error>
+#include <variant>
+#include <vector>
 #include "actors/core/task/held_out_rule.hpp"
+
 #include "actors/core/task/learning.hpp"
 #include "deploy/library/extension/start_model.hpp"
 #include "deploy/library/service/registry.hpp"
 #include "deploy/modules/inference/start_reader.hpp"
 #include "deploy/report/figures/report_input.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
+#include "optimizers/datasets/dictionary/mapping.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
+#include "optimizers/inference/model/site_mappings.hpp"
 #include "optimizers/inference/model_loader.hpp"
 #include "optimizers/reinforcement/policies/policy_metadata.hpp"
 
@@ -37,6 +46,34 @@ optimizers::unit_factors unit_factors_of(const swarm_options& options,
 
 namespace {
 
+/// The mappings of the tables that this process has read; empty if none has one.
+optimizers::site_mappings mappings_of_tables(const swarm_options& options,
+                                             const std::string& host) {
+  const auto* table = std::get_if<dataset::csv>(&options.data);
+  if (table == nullptr) return {};
+  auto members = actors::tables_of_hosts(options);
+  if (!members.empty() && !host.empty()) {
+    std::erase_if(members, [&](const auto& one) { return one.name != host; });
+  } else if (members.empty()) {
+    if (!table->in_memory) members = optimizers::member_tables(table->path, options.nodes);
+    if (members.empty()) members.push_back({"", table->path});
+  }
+  optimizers::site_mappings all;
+  bool has_any = false;
+  for (const auto& member : members) {
+    auto own = *table;
+    own.path = member.path;
+    const auto file = table->in_memory ? table->mapping : optimizers::mapping_file_of(own);
+    auto& mapping = all[member.name];
+    if (std::error_code absent; !exists(file, absent)) continue;
+    mapping = std::make_shared<const optimizers::table_mapping>(
+        optimizers::read_mapping_file(file, own.path));
+    has_any = true;
+  }
+  if (!has_any) all.clear();
+  return all;
+}
+
 /// What it takes to read new inputs as the run has read its own.
 void record_inputs(const swarm_options& options, const actors::plug_ins& own,
                    const actors::prepared& ready, const std::string& host, report_input& report) {
@@ -50,6 +87,8 @@ void record_inputs(const swarm_options& options, const actors::plug_ins& own,
   if (own.data) return;
   report.inputs.merge(optimizers::notes_on_inputs(unit_factors_of(options, *data.train, host), {}));
   report.inputs.merge(optimizers::notes_on_table_format(options.data));
+  if (const auto mappings = mappings_of_tables(options, host); !mappings.empty())
+    report.beside_model[optimizers::mappings_file_name] = optimizers::mappings_json(mappings);
   if (options.privacy.enabled()) return;  // the fingerprints are exact statistics of the rows
   const auto splits = optimizers::held_out_splits(data, options.data, options.evaluation.samples,
                                                   options.held_out.is_stored_run);

@@ -6,6 +6,7 @@
 #include "deploy/library/model_record.hpp"
 #include "deploy/library/service/registry.hpp"
 #include "deploy/modules/privacy/privacy_forecast.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 #include "optimizers/core/data/load.hpp"
 
 namespace starling::deploy {
@@ -98,7 +99,13 @@ void register_privacy(registry& into) {
   // A model that is served during the run has spent no more than this.
   into.record_model.add(
       [](auto&, auto&, const actors::prepared& ready, auto&, report_input& report) {
-        if (ready.run.privacy) record_privacy(ready.run.privacy->forecast(), report);
+        if (!ready.run.privacy) return;
+        record_privacy(ready.run.privacy->forecast(), report);
+        // The account locks its ledger, so a report must not keep it alive.
+        report.changing_notes = [weak = std::weak_ptr(ready.run.privacy)] {
+          const auto account = weak.lock();
+          return account ? privacy_notes(account->summary()) : std::map<std::string, std::string>();
+        };
       });
 }
 

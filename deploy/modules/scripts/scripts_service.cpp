@@ -212,6 +212,8 @@ class scripts_service final : public run_service {
     if (!initial_.empty()) return;
     own.initial = initial_ = got.parameters;
     own.fingerprints = actors::fingerprints_in(got.said);
+    const auto arrays = got.said.value("arrays", nlohmann::json());
+    own.python_arrays = arrays.is_string() ? arrays.get<std::string>() : "[]";
     own.layout =
         actors::layout_in_answer(got.said.value("layout", nlohmann::json()), initial_.size());
     if (own.layout.empty()) script.supervisor->process()->refuse("its parameters and their layout");

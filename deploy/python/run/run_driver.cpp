@@ -48,6 +48,7 @@ bool supports(const object& options, std::string_view feature) {
 /// The option "layout" lists the name, the offset and the size of each array, and whether it holds
 /// running statistics.
 void add_layout(actors::plug_ins& own, const object& options) {
+  if (options.has("arrays")) own.python_arrays = options.at("arrays").as_text();
   if (!options.has("layout")) return;
   for (const auto& part : options.at("layout").as_vector()) {
     own.layout.push_back(

@@ -27,24 +27,26 @@ class Model:
     `arrays` and `state_dict`, but cannot predict.
 
     Args:
-        path: A run's `report` folder, its model.safetensors, or an .onnx file.
+        path: A run's `report` folder, a model file in it, a checkpoint, or an .onnx file.
 
     Raises:
-        RuntimeError: The file is missing, damaged or not a model. A file without a hash only
-            gives a UserWarning.
+        RuntimeError: The file is missing, damaged or not a model. Or the folder is of a failed
+            run, or has the personal layers of several nodes: the message names the file to load
+            instead. A file without a hash only gives a UserWarning.
     """
 
     def __init__(self, path: str | os.PathLike[str]) -> None:
-        self._path = os.fspath(path)
+        chosen = _native.choose_model(os.fspath(path))
+        self._path: str = chosen["path"]
         self._model: dict[str, Any] = {}
         self._tensors: dict[str, tensors.Tensor] = {}
         try:
-            self._model = _native.load_model(self._path)
+            self._model = _native.load_model(os.fspath(path))
             messages = self._model["warnings"] + self._model["remarks"]
         except RuntimeError as error:
             if _OF_PYTHON_MEMBERS not in str(error):
                 raise
-            messages = self._read_tensors()
+            messages = self._read_tensors() + chosen["warnings"] + chosen["remarks"]
         for message in messages:
             warnings.warn(message, stacklevel=2)
 
@@ -99,7 +101,7 @@ class Model:
                 tensor is read by position: one example in each row, or a single example. A path
                 names any file or folder that `starling predict` reads. A text classifier also
                 takes a list of texts.
-            site: The host whose units the examples are in.
+            site: The site whose mapping and units apply; "common": the examples need neither.
             reader: As `data.reader`, for a file and a model that records no table reader.
 
         Returns:
@@ -274,7 +276,8 @@ class Model:
 
     def _predict_nothing(self, site: str) -> _Prediction:
         """One example is needed to learn the classes, and to have the site checked."""
-        found = _native.predict(self._handle(), np.zeros(self._model["inputs"], np.float32), site)
+        found = _native.predict(self._handle(), np.zeros(self._model["inputs"], np.float32),
+                                site or "common")
         nothing = np.empty(0, np.float32)
         return dict(found, answers=nothing, probabilities=nothing, warnings=[], remarks=[])
 
@@ -283,7 +286,7 @@ def load(path: str | os.PathLike[str]) -> Model:
     """Loads a saved model.
 
     Args:
-        path: A run's `report` folder, its model.safetensors, or an .onnx file.
+        path: A run's `report` folder, a model file in it, a checkpoint, or an .onnx file.
 
     Returns:
         `Model(path)`.

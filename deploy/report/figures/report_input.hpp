@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -35,6 +36,8 @@ struct report_input {
   bool has_earlier_layout = false;
   std::shared_ptr<const optimizers::table_summary> table{};  ///< Null unless one was learned.
   std::string starting_model{};  ///< The hash of the model that the run began with, if any.
+  /// Returns the present values of those `inputs` that change during the run. On any thread.
+  std::function<std::map<std::string, std::string>()> changing_notes{};
 };
 
 }  // namespace starling::deploy

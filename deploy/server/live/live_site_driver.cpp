@@ -11,7 +11,9 @@
 #include "deploy/server/live/page.css.hpp"
 #include "deploy/server/live/page.html.hpp"
 #include "deploy/server/live/page.js.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/inference/model/site_mappings.hpp"
 #include "optimizers/inference/model_loader.hpp"
 #include "optimizers/inference/request/predict_request.hpp"
 #include "transports/channel/now_driver.hpp"
@@ -149,6 +151,9 @@ void live_site::begun(const swarm_options& options, const report_input& describe
   fresh.drawing = draw_topology(described.topology, {});
   fresh.known.layout = described.layout;
   fresh.known.inputs = described.inputs;
+  if (const auto text = described.beside_model.find(optimizers::mappings_file_name);
+      text != described.beside_model.end())
+    fresh.known.beside_model.insert(*text);
   fresh.hides_local_figures = options.privacy.hides_test_set();
   if (options.nodes <= counted_nodes_max && !options.privacy.enabled()) {
     fresh.known.examples = described.examples;
@@ -216,9 +221,20 @@ std::string live_site::model_file() const {
 
 http_response live_site::predict(const http_request& asked) const {
   expect_keys(parse_object(asked.body), {"inputs", "columns", "site"});
-  const auto model = optimizers::to_trained_model(
-      optimizers::from_safetensors(model_file()).value(), {}, installed_model);
+  const auto file = optimizers::from_safetensors(model_file());
+  if (!file) throw http_error(409, "cannot_predict", file.error());
+  if (file->metadata.contains(optimizers::personal_layers_key)) {
+    throw http_error(409, "cannot_predict",
+                     "each node has personal layers, which this model lacks; predict with a node's "
+                     "personal-NODE.safetensors after the run");
+  }
+  auto model = optimizers::to_trained_model(*file, {}, installed_model);
   if (!model) throw http_error(409, "cannot_predict", model.error());
+  const auto beside = view().known.beside_model;
+  if (const auto text = beside.find(optimizers::mappings_file_name); text != beside.end()) {
+    if (const auto why = optimizers::adopt_mappings(text->second, *model))
+      throw http_error(409, "cannot_predict", *why);
+  }
   const auto answer = optimizers::predict_request(*model, asked.body);
   if (!answer) throw http_error(400, "invalid", answer.error());
   return {200, to_json(*answer)};

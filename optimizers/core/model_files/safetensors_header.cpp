@@ -12,6 +12,7 @@
 #include "messages/text/printable.hpp"
 #include "optimizers/core/data/number_type.hpp"
 #include "optimizers/core/data/whole_file.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 
 namespace starling::optimizers {
 
@@ -161,16 +162,34 @@ messages::result<safetensors_header, std::string> parse_safetensors_header(std::
   return out;
 }
 
+namespace {
+
+messages::result<safetensors_header, std::string> read_embedded_header(
+    const std::filesystem::path& path) {
+  const auto found = find_embedded_file(path);
+  if (!found) return messages::failure{found.error()};
+  const auto checkpoint = containing_file(path);
+  auto start = read_part(checkpoint, found->offset, safetensors_length_bytes);
+  if (!start) return messages::failure{start.error()};
+  if (const auto length = header_length(*start); length <= safetensors_header_bytes_max) {
+    start = read_part(checkpoint, found->offset,
+                      std::min<std::uintmax_t>(safetensors_length_bytes + length, found->size));
+    if (!start) return messages::failure{start.error()};
+  }
+  auto header = parse_safetensors_header(*start, found->size);
+  if (!header) return header_fault{path.string() + ": the checkpoint is cut or damaged"};
+  header->data_offset += found->offset;
+  return header;
+}
+
+}  // namespace
+
 messages::result<safetensors_header, std::string> read_safetensors_header(
     const std::filesystem::path& path) {
   constexpr std::size_t first_bytes = 64;
+  if (is_checkpoint(containing_file(path))) return read_embedded_header(path);
   auto start = read_part(path, 0, first_bytes);
   if (!start) return messages::failure{start.error()};
-  if (start->starts_with("starling checkpoint ")) {
-    return header_fault{path.string() +
-                        ": it is a checkpoint, not a model; to get its model, run the swarm with "
-                        "--resume and --report, and name that folder"};
-  }
   if (is_lfs_pointer(*start)) return header_fault{path.string() + ": " + lfs_pointer_advice};
   if (const auto length = header_length(*start); length <= safetensors_header_bytes_max) {
     start = read_part(path, 0, safetensors_length_bytes + length);

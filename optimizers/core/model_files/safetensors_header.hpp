@@ -47,6 +47,7 @@ messages::result<safetensors_header, std::string> parse_safetensors_header(std::
                                                                            std::size_t file_bytes);
 
 /// The same for a file, whose tensors are not read. The error begins with the path.
+/// For a model in a checkpoint, `data_offset` counts from the start of its `containing_file`.
 messages::result<safetensors_header, std::string> read_safetensors_header(
     const std::filesystem::path& path);
 

@@ -8,6 +8,7 @@
 #include "messages/text/printable.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/core/machine/memory.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/core/model_files/model_hashes.hpp"
 
 namespace starling::optimizers {
@@ -165,14 +166,16 @@ stored_model::stored_model(const std::vector<fs::path>& paths) : stored_model(pa
 stored_model::stored_model(const std::vector<fs::path>& paths, bool needs_all_parts) {
   std::size_t offset = 0;
   for (auto& [file, header] : all_parts(paths, needs_all_parts)) {
-    if (const auto why = check_file_hashes(file, header)) reject_model_file(file, *why);
+    if (const auto why = check_file_hashes(containing_file(file), header))
+      reject_model_file(file, *why);
     if (folder_.empty()) {
       folder_ = file.has_parent_path() ? file.parent_path() : ".";
       metadata_ = header.metadata;
     }
     for (const auto& stored : header.tensors) {
       if (!stored.is_real()) continue;
-      if (!tensors_.emplace(stored.name, place{file, header.data_offset, stored}).second)
+      if (!tensors_.emplace(stored.name, place{containing_file(file), header.data_offset, stored})
+               .second)
         reject_model_file(file, "another file has the tensor " + stored.name + " too");
       layout_.push_back({stored.name, offset, stored.shape});
       offset += layout_.back().size();

@@ -204,11 +204,15 @@ result<column_table, data_error> column_table::from_source(shared_source from,
   }
   from = unmapped;
   try {
-    if (const auto mapping = mapping_file_of(options); !mapping.empty())
+    if (options.stored_mapping) {
+      from = mapped(std::move(from), *options.stored_mapping);
+    } else if (const auto mapping = mapping_file_of(options); !mapping.empty()) {
       from = mapped(std::move(from), read_mapping_file(mapping, options.path));
+    }
   } catch (const std::invalid_argument& error) {
-    return failure{
-        table_error(file, table_fault{0, "a valid mapping", std::string("that ") + error.what()})};
+    table_fault fault{0, "a valid mapping", std::string("that ") + error.what()};
+    if (options.stored_mapping) fault.why = {run_cause::bad_setting, "data.mapping"};
+    return failure{table_error(file, fault)};
   }
   auto choice = choose_columns(from->names, {.columns = options.columns});
   if (!choice) return failure{table_error(file, choice.error())};

@@ -288,7 +288,7 @@ result<data_split, table_fault> read_declared_rows(std::string bytes,
     return failure{table_fault{0, "UTF-8, or data.encoding", "other bytes"}};
   }
   auto how = dialect_of_first_line(*table);
-  if (how && !mapping_file_of(options).empty()) {
+  if (how && (options.stored_mapping || !mapping_file_of(options).empty())) {
     table = modules().prepare_table(*std::move(table), &*how);
     if (!table) return failure{table.error()};
     how = dialect_of_first_line(*table);

@@ -231,7 +231,7 @@ result<table_text, table_fault> text_of_converted(result<converted_table, data_e
 result<table_text, table_fault> open_table(std::string bytes,
                                            const starling::dataset::csv& options) {
   if (options.variables.empty() && options.derive.empty() && options.where.empty() &&
-      mapping_file_of(options).empty()) {
+      !options.stored_mapping && mapping_file_of(options).empty()) {
     auto table = open_stored_table(std::move(bytes), options);
     if (table)
       std::ranges::move(remarks_on_foreign_mappings(options), std::back_inserter(table->remarks));

@@ -88,7 +88,7 @@ messages::result<column_factors, std::string> choose_factors(
     const unit_factors& units, const table_schema& schema, const std::string& site,
     const std::vector<starling::dataset::column>& overrides) {
   const auto named = units.sites.find(site);
-  if (!site.empty() && named == units.sites.end()) {
+  if (!site.empty() && site != common_site && named == units.sites.end()) {
     std::vector<std::string> names;
     names.reserve(units.sites.size());
     for (const auto& one : units.sites) names.push_back(one.first);
@@ -96,7 +96,8 @@ messages::result<column_factors, std::string> choose_factors(
                              (names.empty() ? ": it records no hosts with tables of their own"
                                             : " (accepted: " + messages::listed(names) + ")")};
   }
-  auto factors = site.empty() ? units.by_default() : named->second;
+  auto factors = site.empty() ? units.by_default() : units.common;
+  if (!site.empty() && named != units.sites.end()) factors = named->second;
   for (const auto& column : overrides) {
     const auto name = model_column(schema.inputs, schema.label, column.name);
     if (!name || column.what != starling::dataset::column::use::number) {

@@ -13,6 +13,9 @@ namespace starling::optimizers {
 /// By column name: what its numbers are multiplied by before anything else. No factor is 1.
 using column_factors = std::map<std::string, float>;
 
+/// As the name of a site: the rows are in the model's own terms, and need no site's mapping.
+inline constexpr const char* common_site = "common";
+
 /// The unit conversions of a training run.
 struct unit_factors {
   column_factors common{};  ///< From `data.columns`.

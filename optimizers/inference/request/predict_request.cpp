@@ -12,6 +12,7 @@
 #include "messages/text/listed.hpp"
 #include "optimizers/datasets/formats/json_lines.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
+#include "optimizers/inference/model/site_mappings.hpp"
 #include "optimizers/inference/model_examples.hpp"
 #include "optimizers/inference/request/input_columns.hpp"
 
@@ -115,6 +116,8 @@ class request_reader {
   }
 
   [[nodiscard]] model_examples read_encoded() const {
+    if (const auto why = why_numbers_need_mapping(model_, site_))
+      throw std::invalid_argument("inputs: " + *why);
     constexpr float missing = std::numeric_limits<float>::quiet_NaN();
     model_examples out;
     out.examples.features = features_;

@@ -50,6 +50,13 @@ void progress::assemble_checkpoint(messages::round_number number) {
     if (before_absence_) a(*before_absence_);
     next.progress = a.take();
   }
+  if (!plan_->best_wins() && !plan_->split && !plan_->program) {
+    const auto result = best_.model.empty() ? latest_figures() : best_;
+    next.model = result.model;
+    next.model_round = result.round;
+    if (plan_->personal_in_round && !result.model.empty())
+      next.personal = plan_->personal_in_round(result.model, result.personal_models);
+  }
   due_.push_back(std::make_shared<const checkpoint>(std::move(next)));
 }
 

@@ -155,6 +155,12 @@ class Layout:
         parts = zip(self.names, self._ends, self._ends[1:])
         return [(name, begin, end - begin) for name, begin, end in parts if end > begin]
 
+    def arrays_json(self) -> str:
+        """Lists names and shapes for the runtime's model files; none if values stay local."""
+        has_local = any(isinstance(slot, _FloatSlot) and slot.local is not None
+                        for slot in self._slots)
+        return json.dumps([] if has_local or self.origins() else list(zip(self.names, self.shapes)))
+
     def views(self, vector: Array) -> dict[str, Array]:
         """Returns each array's part of `vector`, in its shape."""
         return dict(zip(self.names, self._parts(vector)))

@@ -115,6 +115,7 @@ class LocalMembers:
                 "rows": lambda node: getattr(self._clients.get(node), "_rows", 0),
                 "layout": [(start.labels.get(name, name), begin, size, name in statistics)
                            for name, begin, size in layout.blocks()],
+                "arrays": layout.arrays_json(),
                 "shares_model": self.shares_model, "supports": start.supports,
                 "fingerprints": list(self._fingerprints().items())}
 

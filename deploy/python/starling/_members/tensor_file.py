@@ -8,6 +8,7 @@ import pathlib
 import secrets
 from typing import Iterable, Mapping, NamedTuple
 
+from starling import _native
 from starling._members import tensor_format
 from starling._members.tensors import Tensor
 
@@ -56,7 +57,7 @@ def pieces(tensors: Mapping[str, Tensor], metadata: Mapping[str, str]
 
 
 def read(path: str | os.PathLike[str]) -> TensorFile:
-    """Reads a safetensors file, or the model of a run's folder, and checks its hashes.
+    """Reads a safetensors file, or the model of a folder or a checkpoint, and checks its hashes.
 
     Raises ValueError, with the path, if the file is missing, unreadable or damaged.
     """
@@ -113,6 +114,8 @@ def _read_file(file: pathlib.Path) -> TensorFile:
 
 
 def _read_bytes(file: pathlib.Path) -> bytes:
+    if (embedded := _native.read_from_checkpoint(os.fspath(file))) is not None:
+        return embedded
     size = file.stat().st_size
     if not file.is_file():
         raise ValueError("it is not a regular file")

@@ -243,7 +243,7 @@ class Session:
                       "load or initialise the weights before attach")
         link.send({"parameters": options["start"].size, "rows": self.client.rows,
                    "evaluates": self.client.evaluation is not None,
-                   "fingerprints": dict(options["fingerprints"]),
+                   "fingerprints": dict(options["fingerprints"]), "arrays": options["arrays"],
                    "layout": [{"name": name, "size": size, "statistics": is_statistic}
                               for name, _, size, is_statistic in options["layout"]]},
                   options["start"])

@@ -11,6 +11,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/experiments/sweep/variations.hpp"
 #include "deploy/library/extension/start_model.hpp"
+#include "deploy/library/model_choice.hpp"
 #include "deploy/library/state/script_code.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
 #include "deploy/server/api/url_query.hpp"
@@ -20,6 +21,7 @@
 #include "messages/text/hexadecimal.hpp"
 #include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/core/data/typed_schema.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 
 namespace starling::deploy::federation {
@@ -72,7 +74,18 @@ names model_of(const known_run& run) {
   return run.results.files.at(model_files.front());
 }
 
+/// A site gets only the model's file, and could not tell that its run has failed.
+void require_usable_model(const fs::path& given) {
+  const auto chosen = choose_model(given, model_use::train);
+  if (!chosen) require(false, chosen.error());
+  require(!optimizers::is_checkpoint(optimizers::containing_file(given)),
+          given.string() +
+              ": a checkpoint also holds the nodes' states, and is not sent to sites; "
+              "take its model out with `starling export --format safetensors`");
+}
+
 fs::path start_model_in(const fs::path& given) {
+  require_usable_model(given);
   auto file = given;
   if (fs::is_directory(given))
     file /= fs::exists(given / actors::federation::model_files.front())
@@ -122,6 +135,7 @@ fs::path read_submission(submission& what, run_plan& plan) {
     plan.kind = run_kind::flower;
   } else if (fs::is_directory(file) || file.extension() == ".safetensors") {
     plan.kind = run_kind::evaluation;
+    require_usable_model(file);
     if (fs::is_directory(file)) attached = optimizers::main_model_file(file);
   } else if (file.extension() == ".onnx") {
     plan.kind = run_kind::statistics;
