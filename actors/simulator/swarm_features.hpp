@@ -111,7 +111,7 @@ inline const std::vector<swarm_feature> swarm_features{
     // Exchange and faults.
     {"fragments", "exchange.fragments=2"},
     {"overlap", "exchange.overlap=true"},
-    {"flush", "exchange.flush=true", "exchange.overlap=true"},
+    {"flush", "exchange.flush=false", "exchange.overlap=true"},
     {"compression", "exchange.compression=top_k:0.3+int8"},
     {"compression_down", "exchange.compression_down=top_k:0.5+int8"},
     {"shards", "exchange.shards=on", "", feature_effect::report},

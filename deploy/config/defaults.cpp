@@ -149,6 +149,10 @@ bool has_emulated_delays(const swarm_options& o, swarm_use use) {
          o.rounds.has_default_deadline() && (o.emulates_delays() || use.own_links);
 }
 
+bool overlaps_in_new_run(const swarm_options& o, swarm_use /*use*/) {
+  return o.exchange.overlap && o.defaults.set == default_set::current;
+}
+
 bool attaches_script(const swarm_options& o, swarm_use /*use*/) {
   return o.script.enabled() && !o.split.enabled();
 }
@@ -256,6 +260,8 @@ constexpr std::array default_rows{
     retired("script.wait_for_model", attaches_script),
     default_row{"script.share_attached", "true", attaches_script,
                 "With a script, unless the model is split"},
+    forced({"exchange.flush", "true", overlaps_in_new_run,
+            "With `exchange.overlap`, also in place of `auto`"}),
     default_row{"radio.shared_medium", "true", emulates_several_lora_agents,
                 "With several emulated agents on LoRa"},
 };

@@ -121,7 +121,8 @@ TEST_CASE("each federated method goes on from a checkpoint to the same bits, als
     CAPTURE(sets);
     const support::scratch_folder folder;
     const auto file = folder.path() / "checkpoint";
-    const auto o = with(sets + " rounds.max=12 rounds.deadline=60s");
+    // A flush would make the last round of each shorter run another one.
+    const auto o = with(sets + " rounds.max=12 rounds.deadline=60s exchange.flush=false");
     // On threads a voter may hear the decision before all proposals, and then takes no step.
     const auto whole = of(o).virtual_time(sets.find("vote") != std::string::npos).run();
     of(o).max_rounds(4).checkpoint(file, 4).run();
@@ -163,7 +164,8 @@ TEST_CASE("with overlap a round takes as long as its work, not as that and the w
   for (const std::string topology : {"star", "ring"}) {
     const auto sets = "faults.work=100ms links.emulate.latency=40ms topology.kind=" + topology;
     CHECK(ran(sets).virtual_seconds >= 40 * 0.139);
-    const double seconds = ran(sets + " exchange.overlap=true").virtual_seconds;
+    const double seconds =
+        ran(sets + " exchange.overlap=true exchange.flush=false").virtual_seconds;
     CHECK(seconds >= 39 * 0.1);
     CHECK(seconds < 41 * 0.1);
   }

@@ -89,11 +89,11 @@ TEST_CASE("the threat selects the automatic defence") {
             .rule.starts_with("covariance_filter"));
 }
 
-TEST_CASE("with a flush, overlap loses no training") {
+TEST_CASE("overlap loses no training, unless the flush is turned off") {
   const std::string alone = "topology.kind=star; swarm.nodes=1";
   const auto expected = doctest::Approx(result_with(alone).loss).epsilon(1e-6);
-  CHECK(result_with(alone + "; exchange.overlap=true; exchange.flush=true").loss == expected);
-  CHECK(result_with(alone + "; exchange.overlap=true").loss != expected);
+  CHECK(result_with(alone + "; exchange.overlap=true").loss == expected);
+  CHECK(result_with(alone + "; exchange.overlap=true; exchange.flush=false").loss != expected);
 }
 
 TEST_CASE("loss-based filtering and the figures share no example") {
