@@ -122,6 +122,8 @@ if(TARGET starling)
     simulate_test.py ${program} TIMEOUT 900 GROUP slow)
   starling_script_test("integration: a sweep runs each combination and tells the best"
     sweep_test.py ${program} TIMEOUT 300)
+  starling_script_test("integration: test rows are never trained on, and decide nothing"
+    held_out_test.py ${program} TIMEOUT 300)
   starling_script_test("integration: a fleet is started, watched and stopped on this host"
     fleet_test.py here ${program} GROUP ssh)
   starling_script_test("integration: a fleet is started, watched and stopped over SSH"

@@ -77,7 +77,8 @@ PROVOKED = {
     "the largest legal byzantine is …":
         f"{RUN} --set aggregation.rule=krum --set aggregation.byzantine=2",
     "does not work with …": f"{RUN} --set rounds.fedbuff=true",
-    "warning: … has no effect with …": f"{RUN} --set aggregation.rule=trimmed_mean",
+    "warning: … has no effect with …": f"{RUN} --set exchange.flush=true",
+    "excludes f updates, and f is 0": f"{RUN} --set aggregation.rule=trimmed_mean",
     "starts with a layer of … but the examples of data set … have … features":
         f"{RUN} --set model.layers=[784,10]",
     "its side must be odd, or its padding said":

@@ -63,7 +63,7 @@ def store(tmp_path, monkeypatch):
 def test_tensorboard_has_each_round_and_no_invented_accuracy(tmp_path):
     train(TensorBoard(tmp_path / "new" / "logs"))
     found = scalars(tmp_path / "new" / "logs")
-    assert found["auc"] == [(1, 0.25), (2, 0.5), (3, 0.75)]
+    assert found["auc_mean"] == [(1, 0.25), (2, 0.5), (3, 0.75)]
     assert [value for _, value in found["loss"]] == pytest.approx([1, 1 / 2, 1 / 3])
     assert "accuracy" not in found
 
@@ -71,7 +71,7 @@ def test_tensorboard_has_each_round_and_no_invented_accuracy(tmp_path):
 def test_tensorboard_keeps_the_rounds_before_a_failure(tmp_path):
     with pytest.raises(OSError, match="disk"):
         train(TensorBoard(tmp_path), Failing)
-    assert scalars(tmp_path)["auc"][0] == (1, 0.25)
+    assert scalars(tmp_path)["auc_mean"][0] == (1, 0.25)
 
 
 NAMES = ["F1 (macro) %", "F1 _macro_ _", "../up", "/root", "a//b", ".", "", "top", "top/5", "val/x",
@@ -90,8 +90,8 @@ def test_mlflow_has_each_round_the_settings_and_the_outcome(store):
     assert (run.info.status, run.info.run_name) == ("FINISHED", "first")
     assert store.get_experiment(run.info.experiment_id).name == "leaves"
     assert run.data.params["nodes"] == "2" and "accuracy" not in run.data.metrics
-    assert [(one.step, one.value) for one in store.get_metric_history(callback.run_id, "auc")] == [
-        (1, 0.25), (2, 0.5), (3, 0.75)]
+    history = store.get_metric_history(callback.run_id, "auc_mean")
+    assert [(one.step, one.value) for one in history] == [(1, 0.25), (2, 0.5), (3, 0.75)]
     with pytest.raises(OSError, match="disk"):
         train(callback, Failing)
     assert store.get_run(callback.run_id).info.status == "FAILED"
@@ -108,7 +108,7 @@ def test_mlflow_uses_the_current_experiment_and_leaves_an_active_run_open(store,
         mlflow.log_param("nodes", "mine")
         train(callback)
         run = store.get_run(active.info.run_id)
-    assert (run.info.status, run.data.metrics["auc"]) == ("RUNNING", 0.75)
+    assert (run.info.status, run.data.metrics["auc_mean"]) == ("RUNNING", 0.75)
 
 
 def test_mlflow_renames_what_it_cannot_store_and_loses_no_metric(store):

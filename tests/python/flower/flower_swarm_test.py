@@ -71,7 +71,7 @@ def test_the_server_app_gives_keys_and_configs_and_then_stops(tmp_path, caplog):
         flower.train(app, swarm())
     result = flower.train(app, swarm(server={"kind": "plain"}))
     assert result.arrays()["w"] == pytest.approx([3 * (1 + 2) * (0 * 1 + 1 * 2 + 2 * 3) / 6])
-    expected = dict(loss=1.5, eval_loss=1.5, accuracy=0.75, eval_acc=0.75, auc=0.125,
+    expected = dict(loss=1.5, eval_loss=1.5, accuracy=0.75, eval_acc=0.75, auc_mean=0.125,
                     train_loss=0.25, train_acc=0.5)
     assert {name: result.history[-1][name] for name in expected} == pytest.approx(expected)
     assert all(part in caplog.text for part in ("(FedAdam)", "sampling", "central evaluation"))

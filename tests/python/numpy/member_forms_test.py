@@ -102,7 +102,8 @@ def test_metrics_are_weighted_by_examples(kind):
         client_with(evaluate=evaluate, fit=fit), rounds=1)
     last = result.history[-1]
     assert (result.accuracy, result.loss) == pytest.approx((0.892, 0.892))
-    assert (last["auc"], last["train_loss"], last["train_norm"]) == pytest.approx((0.7, 8 / 6, 2))
+    assert (last["auc_mean"], last["train_loss"], last["train_norm"]) == pytest.approx(
+        (0.7, 8 / 6, 2))
 
 
 def test_metrics_that_are_no_numbers_are_left_out_with_one_warning():
@@ -114,5 +115,5 @@ def test_metrics_that_are_no_numbers_are_left_out_with_one_warning():
         last = mesh().train(client_with(evaluate=evaluate), rounds=2).history[-1]
     assert sum("'site' of evaluate is left out" in str(one.message) for one in caught) == 1
     assert not {"site", "none"} & set(last) and math.isnan(last["accuracy"])
-    assert [last[name] for name in ("ok", "auc", "round", "metric_round")] == pytest.approx(
+    assert [last[name] for name in ("ok", "auc_mean", "round", "metric_round")] == pytest.approx(
         [1, 0.7, 2, 77])

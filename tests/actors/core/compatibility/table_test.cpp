@@ -176,7 +176,7 @@ TEST_CASE("compatibility: gossip with the default fanout is accepted for one and
   }
 }
 
-TEST_CASE("compatibility: data.given and a sample of several sites' rows are warned of") {
+TEST_CASE("compatibility: data.given is warned of, and a sample of several sites' rows is not") {
   auto o = ten_in(topology::mesh{});
   actors::run_context context{.known = actors::run_context::stage::run};
   const auto warnings = [&] {
@@ -190,8 +190,6 @@ TEST_CASE("compatibility: data.given and a sample of several sites' rows are war
   o.evaluation.samples = 30;
   CHECK(warnings() == "");
   context.site_data = true;
-  check_mentions(warnings(), {"evaluation.samples takes the first", "set it to 0"});
-  o.evaluation.samples = 0;
   CHECK(warnings() == "");
 
   context.keys_set = [](std::string_view key) {

@@ -50,3 +50,14 @@ TEST_CASE("a sweep of policies lists returns, the highest first") {
   const auto shown = [](double x) { return describe(starling::deploy::measure::real, x); };
   CHECK(text.find(shown(-0.125)) < text.find(shown(-3.5)));
 }
+
+TEST_CASE("with validation examples, their loss ranks the runs and that of the test set does not") {
+  auto s = sample_sweep();
+  const std::vector losses{0.7, 0.0, 0.9, 0.6};
+  for (std::size_t i = 0; i < losses.size(); ++i) {
+    if (auto& found = s.runs[i].found) found->result.metrics["validation_loss"] = losses[i];
+  }
+  CHECK(best_first(s) == std::vector<std::size_t>{3, 0, 2, 1});
+  CHECK(sweep_table(s).contains("validation loss"));
+  CHECK(sweep_csv(s).contains(",seconds,validation_loss\n"));
+}

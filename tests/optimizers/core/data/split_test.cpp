@@ -1,9 +1,11 @@
 #include "optimizers/core/data/split.hpp"
 
 #include <doctest/doctest.h>
+#include <cstddef>
 
 #include <algorithm>
 #include <limits>
+#include <set>
 
 using namespace starling::optimizers;
 
@@ -57,4 +59,29 @@ TEST_CASE("split: fractions that leave nothing to learn from are refused") {
   }
   CHECK_FALSE(draw_split(1, 0.6, 1));
   CHECK_FALSE(draw_split(0, 0.2, 1));
+}
+
+TEST_CASE("split by hash: other examples, their order and the labels move no example") {
+  const auto held_out = [](std::size_t first, std::size_t count, float label) {
+    dataset whole;
+    whole.features = 1;
+    for (auto i = first; i < first + count; ++i) whole.inputs.push_back(static_cast<float>(i));
+    if (label > 0) std::ranges::reverse(whole.inputs);
+    whole.targets.assign(count, label);
+    const auto halves = split_by_hash(whole, 0.2, 7);
+    REQUIRE(halves);
+    CHECK(halves->train->size() + halves->test->size() == count);
+    return std::set(halves->test->inputs.begin(), halves->test->inputs.end());
+  };
+  const auto before = held_out(100, 2'000, 0);
+  auto after = held_out(0, 2'500, 1);
+  std::erase_if(after, [](float x) { return x < 100 || x >= 2'100; });
+  CHECK(after == before);
+  CHECK(before.size() > 328);  // four standard deviations
+  CHECK(before.size() < 472);
+  for (std::size_t first = 0; first < 40; ++first) {
+    CHECK(held_out(first, 1, 0).empty());
+    CHECK_FALSE(held_out(first, 3, 0).empty());
+    CHECK(held_out(first, 3, 0).size() < 3);
+  }
 }

@@ -54,11 +54,12 @@ TEST_CASE("missing cells are NaN unless they are a declared level, and their row
   CHECK(values.columns == std::vector<numbers>{{50, 80}, {0, 1}, {1, 0}, {1, 1}});
 }
 
-TEST_CASE("a usual code for missing values is warned of, unless it is declared or one of several") {
+TEST_CASE("a usual code for missing values is found, unless it is declared or one of several") {
   CHECK(read("age\n50\n-9\n-9\n", {{"age"}})
             .remarks.at(0)
             .starts_with("column 'age': -9 is its only"));
   CHECK(read("age\n50\n-9\n-9\n", {{.name = "age", .missing_codes = {"-9"}}}).remarks.empty());
+  CHECK(read("age\n50\n-9\n-9\n", {{.name = "age", .missing_codes = {"none"}}}).remarks.empty());
   CHECK(read("age\n50\n-9\n-9\n-3\n", {{"age"}}).remarks.empty());
 }
 
