@@ -457,7 +457,9 @@ std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
   const std::filesystem::path saved = name;
   const auto folder = is_checkpoint(saved) ? saved : saved.parent_path();
   name += ": ";
-  if (!schema.inputs.empty() && !(schema.typed && data.schema) && has_other_split(folder, data)) {
+  const bool is_by_position =
+      data.is_split_by_position || (!schema.inputs.empty() && !(schema.typed && data.schema));
+  if (is_by_position && has_other_split(folder, data)) {
     warnings.push_back(
         name +
         "its run had other rows, or held out others; rows that it was trained on may "

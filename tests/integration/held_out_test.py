@@ -90,7 +90,8 @@ class HeldOut(unittest.TestCase):
         write_arrays(self.folder, 405)
         for sets in "rounds.max=1", "rounds.max=1 swarm.seed=8":
             # Three standard deviations above chance, with 80 test examples.
-            self.assertLess(self.train(sets, "--start-from", "out", report="next")["accuracy"], 0.67)
+            run = self.train(sets, "--start-from", "out", report="next")
+            self.assertLess(run["accuracy"], 0.67)
 
     def test_a_run_and_a_model_of_an_earlier_release_keep_their_split(self):
         self.write("swarm.yaml", ARRAYS)

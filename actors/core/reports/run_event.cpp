@@ -132,7 +132,8 @@ constexpr auto cause_texts = std::to_array<cause_text>({
      "the starting model may have been trained on rows that are held out now, so the figures may "
      "be too good"},
     {run_cause::undeclared_missing_code, "undeclared_missing_code",
-     "a column has a usual code for missing values, such as -9, which is not declared"},
+     "a column has a usual code for missing values, such as -9; declare it as `missing`, or "
+     "`missing: [none]` if it is a real value"},
 });
 
 constexpr auto causes_in_order = [] {
