@@ -42,7 +42,7 @@ run_event event_of(const run_news& news);
 enum class checkpoint_pace : unsigned char {
   blocking,  ///< Each is on the disk before the next round is reported.
   all,       ///< Each is written while the next round runs.
-  latest,    ///< As `all`, but it skips so many that it writes for a twentieth of the time.
+  latest,    ///< As `all`, but it skips so many that it writes for a fiftieth of the time.
 };
 
 }  // namespace starling
@@ -94,6 +94,8 @@ struct host_flags {
   bool connects_to_all = false;              ///< Despite `hosts.sparse`.
   /// The run sets it to `plug_ins::fingerprints`.
   std::map<std::string, std::string> fingerprints{};
+  /// The run sets it, and is interrupted after it: the others have finished what it continues.
+  std::function<void()> on_stale_checkpoint{};
 };
 
 class unfinished_folder;
