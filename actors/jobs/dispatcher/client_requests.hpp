@@ -20,6 +20,7 @@ class client_requests {
   void handle(job_request::submit request);
   void handle(job_request::status request);
   void handle(job_request::cancel request);
+  void handle(job_request::note_fetched request) { state_.store.note_fetched(request.job); }
   void handle(const job_request::list& request);
   void handle(job_request::put_content request);
   void handle(const job_request::read_content& request);

@@ -249,6 +249,7 @@ void dispatcher::close(messages::time_point now) {
   state_.commits.commit(state_.now);
   after_commit();
   state_.commits.close(now);
+  state_.store.maintain(state_.wall_ms());  // writes which jobs have been fetched
   clients_.answer_until(messages::time_point::max());
 }
 

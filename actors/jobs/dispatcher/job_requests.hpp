@@ -58,6 +58,10 @@ struct cancel {
   std::string id;
   job_reply<job_report> reply;
 };
+/// A client has been sent this finished job, which may be swept from now on.
+struct note_fetched {
+  job_number job;
+};
 struct list {
   std::size_t count_max = 0;
   std::optional<job_phase> phase{};
@@ -99,6 +103,6 @@ using dispatcher_request =
     std::variant<job_request::submit, job_request::status, job_request::cancel, job_request::list,
                  job_request::put_content, job_request::read_content, job_request::put_pointer,
                  job_request::read_pointer, job_request::workers, job_request::figures,
-                 job_request::set_bans>;
+                 job_request::set_bans, job_request::note_fetched>;
 
 }  // namespace starling::actors

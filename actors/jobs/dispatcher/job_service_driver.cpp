@@ -83,7 +83,8 @@ job_service::parts::~parts() {
 dispatcher_options job_service::parts::options_for_dispatcher(const job_service_options& options) {
   return {.store = {.file = options.directory / "jobs.sqlite",
                     .content_bytes_max = options.store_bytes_max,
-                    .keep = options.keep},
+                    .keep = options.keep,
+                    .unfetched_bytes_max = options.store_bytes_max / 2},
           .scheduler = {.expire_after = options.expire, .forget_after = options.keep},
           .entropy = fresh_entropy(),
           .log = options.log,
@@ -125,6 +126,10 @@ void job_service::status(std::string id, messages::duration wait, job_reply<job_
 
 void job_service::cancel(std::string id, job_reply<job_report> reply) {
   parts_->post(job_request::cancel{std::move(id), std::move(reply)});
+}
+
+void job_service::note_fetched(const job_report& report) {
+  if (is_finished(report.status())) parts_->post(job_request::note_fetched{{report.job.number}});
 }
 
 std::string job_service::status_text(const job_report& report) const {

@@ -16,8 +16,9 @@ namespace starling::actors {
 struct job_service_options {
   std::filesystem::path directory;  ///< Holds `jobs.sqlite` and the ban file `bans`. It must exist.
   messages::identity_seeds seeds;   ///< The server's key.
-  std::uint64_t store_bytes_max = 1U << 30U;  ///< Of modules, inputs and files.
-  std::chrono::seconds keep{300};             ///< How long a finished job is kept.
+  /// Of modules, inputs and files. Results that nobody has fetched may take half as much.
+  std::uint64_t store_bytes_max = 1U << 30U;
+  std::chrono::seconds keep{300};             ///< How long a job is kept after `note_fetched`.
   std::chrono::seconds expire{86'400};        ///< How long a job may wait for workers; 0: no limit.
   std::function<void(const std::string&)> log{};  ///< Takes lines for the operator, on any thread.
 };
@@ -46,6 +47,8 @@ class job_service {
   void status(std::string id, messages::duration wait, job_reply<job_report> reply);
   /// Cancels an unfinished job, or deletes a finished one.
   void cancel(std::string id, job_reply<job_report> reply);
+  /// Call it when a client is sent a report: no job is swept before. Does not wait.
+  void note_fetched(const job_report& report);
   /// The status as JSON text, sealed if the job has finished. Does not wait.
   ///
   /// Cost: linear in `report.output_bytes()`, and one signature.

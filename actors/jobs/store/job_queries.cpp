@@ -60,7 +60,7 @@ job_row job_queries::find(const std::string& id) const {
                                     id, id + '\xff', candidates_max + 1);
   if (matches.empty() || id.empty()) {
     throw job_error(job_fault::not_found,
-                    "there is no such job; finished ones are swept unless they are kept");
+                    "there is no such job; fetched ones are swept unless they are kept");
   }
   if (matches.size() > 1 && matches[0].id != id) throw ambiguous_prefix(id, matches);
   return std::move(matches[0]);

@@ -58,7 +58,7 @@ job_store::job_store(const job_store_options& options) try
       sql_(open_on_full_disk(options.file, disk_)),
       content_(sql_, options.content_bytes_max),
       pointers_(sql_, content_),
-      jobs_(sql_, content_, options.open_jobs_max),
+      jobs_(sql_, content_, options.open_jobs_max, options.unfetched_bytes_max),
       page_bytes_(sql_.number("PRAGMA page_size")) {
   if (!disk_) return;
   sql_.watch_log(static_cast<std::uint64_t>(disk_->log_limit()));
@@ -133,8 +133,10 @@ bool job_store::maintain(std::int64_t now) {
     const bool has_more = sweep(now);
     commit(write_kind::deletion, [&] {
       for (const auto& hash : read_since_maintenance_) content_.touch(hash, now);
+      for (const auto number : fetched_since_maintenance_) jobs_.mark_fetched({number}, now);
     });
     read_since_maintenance_.clear();
+    fetched_since_maintenance_.clear();
     // Some free pages stay, for the jobs that come next.
     shrink(sql_.number("PRAGMA page_count") / 4);
     shrink_long_log();

@@ -19,8 +19,10 @@ class log_sync;
 struct job_store_options {
   std::filesystem::path file{};  ///< Empty: the store is in memory, and has no thread.
   std::uint64_t content_bytes_max = 1U << 30U;
-  std::chrono::milliseconds keep = std::chrono::seconds(300);  ///< For a finished job.
+  std::chrono::milliseconds keep = std::chrono::seconds(300);  ///< From a job's first fetch.
   std::int64_t open_jobs_max = 100'000;
+  /// New jobs are rejected while the results that nobody has fetched take this much.
+  std::uint64_t unfetched_bytes_max = 1U << 29U;
 };
 
 /// The record of a job server: one SQLite file. What is committed outlives the process at once. An
@@ -51,6 +53,8 @@ class job_store {
   void write(write_kind kind, std::uint64_t bytes, const std::function<void()>& work);
   /// Reads cached content and notes its use, which the next `maintain` writes.
   std::string read_content(const std::string& hash);
+  /// Notes that a client has got a finished job, which the next `maintain` writes.
+  void note_fetched(job_number job) { fetched_since_maintenance_.insert(job.value); }
 
   /// Call it once a second: it deletes old jobs, shrinks the file and updates `problem`. Returns
   /// whether more jobs are due for deletion. Does not throw.
@@ -84,6 +88,7 @@ class job_store {
   unsigned long_log_rounds_left_ = 0;
   bool syncs_commits_ = false;
   std::set<std::string> read_since_maintenance_;
+  std::set<std::int64_t> fetched_since_maintenance_;
   std::optional<job_error> problem_;
   bool has_ample_room_ =
       false;  ///< At the last check; small writes then need no check of their own.

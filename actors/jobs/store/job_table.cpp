@@ -8,6 +8,9 @@ namespace starling::actors {
 
 namespace {
 
+/// About what the rows of a finished job take besides its task, receipts and outputs.
+constexpr std::int64_t finished_row_bytes = 512;
+
 /// Writes each kind of change.
 struct change_writer {
   database& sql;
@@ -74,15 +77,22 @@ struct change_writer {
 
 }  // namespace
 
-job_table::job_table(database& sql, content_table& content, std::int64_t open_jobs_max)
+job_table::job_table(database& sql, content_table& content, std::int64_t open_jobs_max,
+                     std::uint64_t unfetched_bytes_max)
     : sql_(sql),
       content_(content),
       open_jobs_max_(open_jobs_max),
+      unfetched_bytes_max_(static_cast<std::int64_t>(unfetched_bytes_max)),
       last_number_(sql.number("SELECT max(number) FROM jobs")) {}
 
 job_row job_table::insert(const std::string& id, const job& what, std::int64_t now) {
   if (job_queries(sql_).open_jobs() >= open_jobs_max_)
     throw job_error(job_fault::queue_full, std::to_string(open_jobs_max_) + " jobs are waiting");
+  if (sql_.number("SELECT unfetched_bytes FROM totals") >= unfetched_bytes_max_) {
+    throw job_error(job_fault::store_full,
+                    "results that nobody has fetched take half of --store-mb; fetch them with "
+                    "`starling job result`, or delete them with `starling job cancel`");
+  }
 
   static const auto hash_of_nothing = sha256("");
   const bool brings_input = !what.input.empty() || what.input_hash == hash_of_nothing;
@@ -135,6 +145,12 @@ void job_table::finish(job_number job, job_phase phase, const std::optional<job_
                  to_string(failure->kind), failure->message, job.value);
   }
   sql_.execute("DELETE FROM assignments WHERE job = ? AND state != 'answered'", job.value);
+  sql_.execute(R"(
+      UPDATE jobs SET result_bytes = ?2 + length(task) + coalesce(
+        (SELECT sum(length(receipt)) + coalesce(sum(length(output)), 0)
+         FROM assignments WHERE job = ?1), 0)
+      WHERE number = ?1)",
+               job.value, finished_row_bytes);
   content_.release(job.value);
 }
 
@@ -142,11 +158,17 @@ void job_table::erase(job_number job) {
   sql_.execute("DELETE FROM jobs WHERE number = ?", job.value);
 }
 
-std::int64_t job_table::sweep(std::int64_t finished_by, std::int64_t count_max) {
+void job_table::mark_fetched(job_number job, std::int64_t now) {
+  sql_.execute(
+      "UPDATE jobs SET fetched = ? WHERE number = ? AND finished IS NOT NULL AND fetched IS NULL",
+      now, job.value);
+}
+
+std::int64_t job_table::sweep(std::int64_t fetched_by, std::int64_t count_max) {
   return sql_.execute(R"(
       DELETE FROM jobs WHERE number IN
-        (SELECT number FROM jobs WHERE NOT keep AND finished <= ? LIMIT ?))",
-                      finished_by, count_max);
+        (SELECT number FROM jobs WHERE NOT keep AND fetched <= ? LIMIT ?))",
+                      fetched_by, count_max);
 }
 
 std::optional<job_number> job_of(const scheduler_change& change) {

@@ -16,7 +16,8 @@ namespace starling::actors {
 /// All members must run inside a transaction. `now` is in milliseconds since 1970.
 class job_table {
  public:
-  job_table(database& sql, content_table& content, std::int64_t open_jobs_max);
+  job_table(database& sql, content_table& content, std::int64_t open_jobs_max,
+            std::uint64_t unfetched_bytes_max);
 
   /// Stores a job that `complete` has accepted, with its module and its input. A job without items
   /// is completed at once. No number is used twice while this object lives.
@@ -29,13 +30,16 @@ class job_table {
   void finish(job_number job, job_phase phase, const std::optional<job_failure>& failure,
               std::int64_t now);
   void erase(job_number job);
-  /// Deletes jobs that finished at or before this time and are not kept. Returns how many.
-  std::int64_t sweep(std::int64_t finished_by, std::int64_t count_max);
+  /// Only the first call for a finished job has an effect.
+  void mark_fetched(job_number job, std::int64_t now);
+  /// Deletes jobs that were fetched at or before this time and are not kept. Returns how many.
+  std::int64_t sweep(std::int64_t fetched_by, std::int64_t count_max);
 
  private:
   database& sql_;
   content_table& content_;
   std::int64_t open_jobs_max_;
+  std::int64_t unfetched_bytes_max_;
   std::int64_t last_number_;
 };
 

@@ -83,6 +83,26 @@ ALTER TABLE totals DROP COLUMN open_jobs;
 DELETE FROM assignments WHERE state = 'waiting';
 )";
 
+// A new file gets this too. Jobs that had finished before count as not fetched, with no bytes, so
+// that no row is rewritten.
+constexpr const char* job_store_from_version_2 = R"(
+ALTER TABLE jobs ADD COLUMN fetched INTEGER;  -- when a client first got it after it had finished
+ALTER TABLE jobs ADD COLUMN result_bytes INTEGER DEFAULT 0;  -- once it has finished, with its files
+DROP INDEX jobs_to_sweep;
+CREATE INDEX jobs_to_sweep ON jobs (fetched) WHERE NOT keep AND fetched IS NOT NULL;
+
+ALTER TABLE totals ADD COLUMN unfetched_bytes INTEGER DEFAULT 0;
+CREATE TRIGGER result_changed AFTER UPDATE OF result_bytes, fetched ON jobs BEGIN
+  UPDATE totals SET unfetched_bytes = unfetched_bytes
+    + (new.fetched IS NULL) * new.result_bytes - (old.fetched IS NULL) * old.result_bytes; END;
+CREATE TRIGGER result_gone AFTER DELETE ON jobs WHEN old.fetched IS NULL
+  BEGIN UPDATE totals SET unfetched_bytes = unfetched_bytes - old.result_bytes; END;
+CREATE TRIGGER result_file_added AFTER INSERT ON uses BEGIN
+  UPDATE jobs SET result_bytes =
+    result_bytes + coalesce((SELECT size FROM contents WHERE hash = new.hash), 0)
+  WHERE number = new.job AND finished IS NOT NULL; END;
+)";
+
 struct failed_shard_row {
   std::int64_t job = 0;
   std::uint32_t shard = 0;
@@ -105,7 +125,7 @@ std::int64_t supported_version(database& sql) {
   const auto version = sql.number("PRAGMA user_version");
   if (version < 0 || version > job_store_version) {
     throw job_error(job_fault::failed, "it is from a later version of Starling (format version " +
-                                           std::to_string(version) + "; accepted: 1 and 2)");
+                                           std::to_string(version) + "; accepted: 1 to 3)");
   }
   return version;
 }
@@ -120,9 +140,12 @@ void prepare_schema(database& sql) {
   sql.transaction([&] {
     const auto version = supported_version(sql);  // Another process may have been quicker.
     if (version == job_store_version) return;
-    sql.script(version == 0 ? job_store_tables : job_store_from_version_1);
-    sql.script(job_store_counters);
-    add_failure_reasons(sql);
+    if (version < 2) {
+      sql.script(version == 0 ? job_store_tables : job_store_from_version_1);
+      sql.script(job_store_counters);
+      add_failure_reasons(sql);
+    }
+    sql.script(job_store_from_version_2);
     sql.script("PRAGMA user_version = " + std::to_string(job_store_version));
   });
 }

@@ -6,7 +6,7 @@
 
 namespace starling::actors {
 
-inline constexpr std::int64_t job_store_version = 2;
+inline constexpr std::int64_t job_store_version = 3;
 
 /// Creates the tables in an empty database, or migrates an earlier version in one transaction. A
 /// database of this version needs no write lock.

@@ -142,8 +142,7 @@ void add_submit_flags(CLI::App& command, job_arguments& a) {
       ->type_name("WORD");
   add_count(command, "--redundancy", a.what.redundancy, "Number of workers that compute each shard",
             1, 9);
-  command.add_flag("--keep", a.what.keep,
-                   "Keep the finished job instead of letting the server delete it");
+  command.add_flag("--keep", a.what.keep, "Keep the finished job even after it has been fetched");
   command.add_flag("--wait", a.wait, "Wait for the job and print its result instead of its id");
 }
 

@@ -192,9 +192,11 @@ void add_queue_flags(CLI::App& command, serve_arguments& a) {
       ->capture_default_str()
       ->type_name("DIR");
   add_count(command, "--store-mb", a.store_mb,
-            "Storage limit for modules, inputs and files, in MiB", 1, 1'000'000'000);
-  add_count(command, "--keep", a.keep_seconds, "Seconds to keep a finished job before deleting it",
+            "Storage limit for modules, inputs and files, in MiB. New jobs are rejected while "
+            "results that nobody has fetched take half as much",
             1, 1'000'000'000);
+  add_count(command, "--keep", a.keep_seconds,
+            "Seconds to keep a finished job after it has been fetched", 1, 1'000'000'000);
   add_count(command, "--expire", a.expire_seconds,
             "Seconds that a job may wait for workers before it fails. With 0, it waits forever", 0,
             1'000'000'000);

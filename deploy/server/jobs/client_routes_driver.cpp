@@ -29,6 +29,7 @@ http_response report_response(const job_request& request, actors::job_report rep
   const auto bytes = report.output_bytes();
   return request.background.run_if_large(
       request.http, bytes, [&service = request.service, report = std::move(report)] {
+        service.note_fetched(report);
         return http_response{http_status_of(report.status()), service.status_text(report)};
       });
 }

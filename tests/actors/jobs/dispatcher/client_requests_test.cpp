@@ -132,6 +132,10 @@ TEST_CASE("the cache has the report of a finished job only while the store has t
   }
   SUBCASE("it is swept") {
     server.pass(7s);
+    const auto report = server.ask<job_request::status, job_report>(id, 0s);
+    REQUIRE(report.outcome() == "ok");
+    server.request(job_request::note_fetched{{report.value().job.number}});
+    server.pass(7s);
     CHECK_FALSE(cache->take(id));
     CHECK(server.ask<job_request::status, job_report>(id, 0s).outcome() == "not_found");
   }

@@ -51,7 +51,7 @@ TEST_CASE("a store of format version 1 keeps its results, and its failed job get
   CHECK(store.queries().counts()["completed"] == 1);
   CHECK(store.queries().counts()["failed"] == 1);
   CHECK(store.queries().workers().size() == 2);
-  CHECK(database(sample.file).number("PRAGMA user_version") == 2);
+  CHECK(database(sample.file).number("PRAGMA user_version") == 3);
   CHECK(database(sample.file).row<std::string>("PRAGMA integrity_check") == "ok");
 }
 
@@ -88,19 +88,22 @@ TEST_CASE("a migration keeps claims and losses, and drops what no worker has see
   CHECK(stored.assignments[1].state == assignment_state::lost);
 }
 
-TEST_CASE("a new store, a migrated one and the sample of version 2 have the same tables") {
+TEST_CASE("a new store, migrated ones and the sample of version 3 have the same tables") {
   const store_in_a_folder made;
-  const copy_of_sample migrated("version1.sqlite");
-  const job_store opened({.file = migrated.file});
-  CHECK(names_in(migrated.file) == names_in(made.file));
-  CHECK(names_in(copy_of_sample("version2.sqlite").file) == names_in(made.file));
-  CHECK(database(migrated.file).number("PRAGMA auto_vacuum") == 2);
+  for (const char* name : {"version1.sqlite", "version2.sqlite"}) {
+    const copy_of_sample migrated(name);
+    const job_store opened({.file = migrated.file});
+    CHECK(names_in(migrated.file) == names_in(made.file));
+    CHECK(database(migrated.file).number("PRAGMA auto_vacuum") == 2);
+  }
+  CHECK(names_in(copy_of_sample("version3.sqlite").file) == names_in(made.file));
   CHECK(database(made.file).number("PRAGMA auto_vacuum") == 2);
 }
 
-TEST_CASE("a store of format version 2 opens") {
+TEST_CASE("a store of format version 2 opens, and keeps its finished jobs until they are fetched") {
   const copy_of_sample sample("version2.sqlite");
   job_store store({.file = sample.file});
+  store.maintain(std::int64_t{1} << 50);
   const auto jobs = store.queries().newest(10, std::nullopt, 0);
   REQUIRE(jobs.size() == 3);
   CHECK(checked_status(store, jobs[2].id)["total_sum"] == 25);
@@ -110,12 +113,12 @@ TEST_CASE("a store of format version 2 opens") {
 
 TEST_CASE("a store of a later version is rejected by name, and left as it is") {
   const copy_of_sample sample("version1.sqlite");
-  database(sample.file).script("PRAGMA user_version = 3");
+  database(sample.file).script("PRAGMA user_version = 4");
   const auto before = names_in(sample.file);
   const auto error = error_of([&] { const job_store store({.file = sample.file}); });
   REQUIRE(error);
   CHECK(error->what() ==
         sample.file.string() +
-            ": it is from a later version of Starling (format version 3; accepted: 1 and 2)");
+            ": it is from a later version of Starling (format version 4; accepted: 1 to 3)");
   CHECK(names_in(sample.file) == before);
 }
