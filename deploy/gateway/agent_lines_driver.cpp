@@ -113,8 +113,9 @@ actors::stand_in::listeners agent_listeners(
       .on_model_replaced =
           [say, is_untrained = !run.starts_trained && !run.resumed] {
             if (!is_untrained) return;
-            say(" had a model, and now predicts with this run's untrained one; to go on from "
-                "an earlier run, use --start-from or --resume",
+            say(" cannot keep its model during this run, and predicts with the untrained one; "
+                "flash an image of this release with room for a third more parameters than the "
+                "model has",
                 true);
           }};
 }

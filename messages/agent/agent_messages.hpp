@@ -79,7 +79,7 @@ struct agent_status {
 
 /// An image before release 0.5 sends it without `features`, and is rejected for that.
 struct set_up_status {
-  enum : std::uint32_t { takes_addresses = 1, takes_broadcasts = 2, has_model = 4 };
+  enum : std::uint32_t { takes_addresses = 1, takes_broadcasts = 2, has_model = 4, can_keep = 8 };
   agent_status status;
   std::uint32_t features = 0;
 
@@ -120,6 +120,15 @@ struct held_chunks {
 
   static constexpr std::uint8_t kind = 7;
   static constexpr auto fields(auto& self) { return std::tie(self.bits); }
+};
+
+/// Only for an agent that `can_keep` its model. Answer: `agent_status`.
+struct keep_model {
+  /// 1: it goes on predicting with the model that it has. 0: with the latest that has arrived.
+  std::uint32_t keeps = 0;
+
+  static constexpr std::uint8_t kind = 8;
+  static constexpr auto fields(auto& self) { return std::tie(self.keeps); }
 };
 
 namespace agent_field {

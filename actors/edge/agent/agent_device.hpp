@@ -14,11 +14,13 @@ struct saved_session {
 };
 
 /// All of an agent but its board: the bytes of a serial line or a radio's packets in, and out.
-template <const messages::agent_profile& Profile, std::size_t Parameters>
+/// Firmware that only trains saves the code that keeps a model during a run.
+template <const messages::agent_profile& Profile, std::size_t Parameters, bool Predicts = true>
 class agent_device {
   static_assert(Parameters <= Profile.parameters_max,
                 "more parameters than the profile has room for");
   static constexpr std::size_t address_bytes = sizeof(messages::agent_address);
+  static constexpr auto member_answer = Predicts ? &agent::answer : &agent::answer_as_trainer;
 
  public:
   /// Errors: none where the page is empty or of another profile.
@@ -127,7 +129,7 @@ class agent_device {
       if (!broadcast_.apply(order, session_, member))
         return member.status(agent_status::bad_broadcast, room);
       return order.then.empty() ? member.status(agent_status::fine, room)
-                                : member.answer(order.then, room);
+                                : (member.*member_answer)(order.then, room);
     }
     broadcast_.forget();
     if (messages::set_up_in_group joined;
@@ -136,7 +138,7 @@ class agent_device {
       std::memcpy(&group, joined.group.data(), sizeof group);
       broadcast_.join(group);
     }
-    return member.answer(message, room);
+    return (member.*member_answer)(message, room);
   }
 
   messages::agent_address address_;

@@ -33,6 +33,10 @@ bool agent_dialogue::has_feature(std::uint32_t which) const {
   return (features_.value_or(0) & which) != 0;
 }
 
+bool agent_dialogue::is_keeping() const {
+  return had_model_ && has_feature(set_up_status::can_keep);
+}
+
 bool agent_dialogue::may_take_broadcasts() const {
   return group_ && (!features_ || has_feature(set_up_status::takes_broadcasts));
 }
@@ -76,6 +80,8 @@ std::optional<std::vector<std::byte>> agent_dialogue::next() {
 
 std::size_t agent_dialogue::write_message(std::span<std::byte> room) {
   if (state_ == state::sets_up) return write_set_up(room);
+  if (state_ == state::asks_to_keep) return encode_for_agent(messages::keep_model{1}, room);
+  if (state_ == state::ends_keeping) return encode_for_agent(messages::keep_model{0}, room);
   if (state_ == state::uses_broadcast) return write_use_broadcast(room);
   if (state_ == state::fetches)
     return encode_for_agent(messages::send_next_part{order_.round}, room);
@@ -230,16 +236,21 @@ void agent_dialogue::hear_status(std::span<const std::byte> message) {
     }
     const bool is_first = !features_;
     features_ = longer.features;
-    if (is_first) had_model_ = has_feature(set_up_status::has_model);
+    had_model_ = (is_first || had_model_) && has_feature(set_up_status::has_model);
     if (status.checksum == 0) std::ranges::fill(mirror_, 0);
     ++counts_["sessions"];
+    state_ = is_keeping() ? state::asks_to_keep : state::rests;
+  } else if (state_ == state::asks_to_keep) {
     state_ = state::rests;
   }
   if (status.checksum != messages::model_checksum(mirror_)) {
     refuse(agent_rejection::other_model);
-  } else if (delivers_ && state_ == state::sends_model && packer_.done()) {
+  } else if (state_ == state::ends_keeping) {
     state_ = state::rests;
-    if (sends_final_) wanted_.reset();
+    wanted_.reset();
+  } else if (delivers_ && state_ == state::sends_model && packer_.done()) {
+    state_ = sends_final_ && is_keeping() ? state::ends_keeping : state::rests;
+    if (sends_final_ && !is_keeping()) wanted_.reset();
   }
 }
 

@@ -24,7 +24,8 @@ struct agent_update {
 
 /// What a gateway says to one agent, block by block: greets it, brings its model up to date, has it
 /// train, and fetches the update. After any answer but the expected one it begins with the greeting
-/// again, so an update comes out whole and once, or not at all.
+/// again, so an update comes out whole and once, or not at all. An agent that had a model predicts
+/// with that one until `deliver` has brought it the result.
 class agent_dialogue {
  public:
   /// `entropy`: never the same twice.
@@ -57,8 +58,8 @@ class agent_dialogue {
   [[nodiscard]] const messages::tensor& target() const { return target_; }
   [[nodiscard]] std::span<const messages::q20> held() const { return mirror_; }
   [[nodiscard]] bool holds_zeros() const;
-  /// Whether the agent had a model of its own when it was first set up.
-  [[nodiscard]] bool had_model() const { return had_model_; }
+  /// Whether the agent had a model before this run, and cannot keep it while it trains.
+  [[nodiscard]] bool loses_model() const { return had_model_ && !is_keeping(); }
 
   /// The block to send, whose answer `hear` takes; none while there is nothing to do.
   std::optional<std::vector<std::byte>> next();
@@ -79,11 +80,13 @@ class agent_dialogue {
   enum class state : unsigned char {
     greets,
     sets_up,
+    asks_to_keep,
     rests,
     sends_model,
     uses_broadcast,
     trains,
-    fetches
+    fetches,
+    ends_keeping
   };
 
   std::size_t write_message(std::span<std::byte> room);
@@ -93,6 +96,7 @@ class agent_dialogue {
   void begin_model();
   void begin_training();
   [[nodiscard]] bool has_feature(std::uint32_t which) const;
+  [[nodiscard]] bool is_keeping() const;
   std::span<const std::byte> verified(std::span<std::byte> block);
   std::optional<agent_update> hear_about_broadcast(std::span<const std::byte> message);
   void hear_gaps(std::span<const std::byte> held_bits);
@@ -113,7 +117,7 @@ class agent_dialogue {
   std::vector<messages::q20> change_;  ///< On its way down, then up.
   messages::change_packer packer_;
   messages::change_range fetched_;
-  bool had_model_ = false;
+  bool had_model_ = false;  ///< Before this run, and at each set-up since.
   bool delivers_ = false;
   bool sends_final_ = false;  ///< The parts under way are those of the model to deliver.
   unsigned refusals_ = 0;

@@ -28,7 +28,7 @@ struct board_report {
   std::optional<agent_rejection> rejection{};  ///< The link has given up the latest order.
   bool is_silent = false;
   bool has_final_model = false;
-  bool had_model = false;  ///< Before this gateway sent it one.
+  bool loses_model = false;  ///< See `agent_dialogue::loses_model`.
   agent_counts counts{};
 };
 

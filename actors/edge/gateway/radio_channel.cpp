@@ -243,7 +243,7 @@ board_report radio_channel::report_of(const board& one) {
           .rejection = one.dialogue.failure(),
           .is_silent = one.link.silent(),
           .has_final_model = one.dialogue.has_delivered(),
-          .had_model = one.dialogue.had_model(),
+          .loses_model = one.dialogue.loses_model(),
           .counts = std::move(counts)};
 }
 

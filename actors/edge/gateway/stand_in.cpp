@@ -63,7 +63,8 @@ void stand_in::send_order() {
 void stand_in::take_report() {
   auto report = gateway_->take_report(board_);
   if (!report) return;
-  if (report->had_model && !link_.had_model && round_.value == 1) listeners_.on_model_replaced();
+  if (report->loses_model && !link_.loses_model && round_.value == 1)
+    listeners_.on_model_replaced();
   link_ = *std::move(report);
   if (link_.update || link_.rejection) is_working_ = false;
   if (link_.update) {

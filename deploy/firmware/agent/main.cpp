@@ -8,7 +8,7 @@ namespace {
 constexpr const messages::agent_profile& profile = messages::STARLING_PROFILE;
 constexpr std::size_t parameters =
     STARLING_PARAMETERS > 0 ? STARLING_PARAMETERS : messages::agent_parameters_default;
-using device_type = actors::agent_device<profile, parameters>;
+using device_type = actors::agent_device<profile, parameters, false>;
 
 actors::agent_memory<parameters> model_buffers;
 std::optional<device_type> device;

@@ -152,9 +152,13 @@ class Kiss(LibraryCase):
         self.assertEqual(boards[1].boots[1][0], boards[1].boots[0][-1])
         self.assertGreaterEqual(min(boards[1].boots[1]), 85)
 
-        warning = "agent far had a model, and now predicts with this run's untrained one"
-        self.assertIn(warning, self.gateway(theirs, 1, "--report=new").stderr.read())
-        self.assertNotIn(warning, self.gateway(theirs, 1, "--start-from=new").stderr.read())
+        # A new run that does not succeed leaves the board its model.
+        count = len(stranger.boots[0])
+        gateway = self.gateway(theirs, 1000, "--report=new", "--set=checkpoint.path=anew")
+        self.await_round(gateway, 2)
+        gateway.kill()
+        gateway.wait()
+        self.assertGreaterEqual(min(stranger.boots[0][count - 1:]), 90, stranger.boots)
 
 
 if __name__ == "__main__":

@@ -89,6 +89,33 @@ TEST_CASE("while a gateway restarts, a board holds only whole models, and no coa
     field.start_gateway();
     CHECK(field.train(model) == boards);
     CHECK(seen.size() == 2);
+    CHECK(field.channels.at(0).reports().at(0).loses_model);
+  }
+}
+
+TEST_CASE("a board keeps its model through runs that fail, until one succeeds") {
+  for (const unsigned char boards : std::array<unsigned char, 2>{1, 3}) {
+    test_field_of<3214> field(boards, 0.1);  // a third more than the model's 2,410
+    field.train(test_field::model_of(1));
+    auto& board = *field.boards[0];
+    const auto old = board.model();
+    const auto received = board.member().models_received();
+    board.after_packet = [&] { REQUIRE(board.model() == old); };
+    for (const std::uint64_t run : {2U, 4U}) {
+      field.start_gateway();
+      CHECK(field.train(test_field::model_of(run)) == boards);
+      CHECK(field.train(test_field::model_of(run + 1)) == boards);
+      CHECK_FALSE(field.channels.at(0).reports().at(0).loses_model);
+    }
+    CHECK(board.member().models_received() == received);
+    CHECK_FALSE(board.member().is_at_rest());
+
+    board.after_packet = [] {};
+    field.deliver(test_field::model_of(6));
+    CHECK(field.channels.at(0).reports().at(0).has_final_model);
+    CHECK(field.error(0, test_field::model_of(6)) <
+          2 * int8_error);  // the change spans twice as much
+    CHECK(board.member().models_received() == received + 1);
   }
 }
 

@@ -9,14 +9,15 @@
 namespace starling {
 
 /// A gateway's channel with boards on one emulated LoRa medium, which a test can look into.
-struct test_field {
+template <std::size_t Parameters>
+struct test_field_of {
   static constexpr optimizers::small_mlp net{64, 32, 10};
-  using device_type = actors::agent_device<messages::embedded_min, 2560>;
+  using device_type = actors::agent_device<messages::embedded_min, Parameters>;
 
   struct board final : transports::byte_pipe {
     messages::agent_key key;
     unsigned char starts = 0;
-    actors::agent_memory<2560> memory{};
+    actors::agent_memory<Parameters> memory{};
     std::optional<device_type> device;
     std::vector<std::byte> said;
     bool is_deaf = false;
@@ -59,8 +60,8 @@ struct test_field {
   std::uint32_t round = 0;
   unsigned char gateways = 0;
 
-  explicit test_field(unsigned char count, double loss = 0,
-                      messages::change_coding coding = messages::change_coding::int8) {
+  explicit test_field_of(unsigned char count, double loss = 0,
+                         messages::change_coding coding = messages::change_coding::int8) {
     swarm.radio.shared_medium = true;
     swarm.radio.megahertz = 869.525;
     for (unsigned char i = 0; i < count; ++i) {
@@ -106,6 +107,16 @@ struct test_field {
     return std::ranges::count_if(reports, [](const auto& one) { return one.update.has_value(); });
   }
 
+  /// Ends a run that has succeeded.
+  void deliver(const messages::tensor& model) {
+    auto& channel = channels.at(0);
+    std::vector<actors::board_report> reports;
+    channel.deliver(model, now);
+    const auto end = now + std::chrono::hours(1);
+    while (channel.next_deadline().value_or(end) < end)
+      channel.step(now = channel.next_deadline().value_or(end), reports);
+  }
+
   std::uint64_t count(const std::string& name, std::optional<std::size_t> of = {}) const {
     std::uint64_t sum = 0;
     for (auto& one : channels.at(0).reports()) {
@@ -123,5 +134,8 @@ struct test_field {
     return most;
   }
 };
+
+/// Its boards have no room for a second model.
+using test_field = test_field_of<2560>;
 
 }  // namespace starling

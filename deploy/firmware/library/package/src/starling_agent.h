@@ -48,12 +48,13 @@ bool starling_agent_observe(const float* inputs, size_t count, int label);
 
 /// Returns the class that the swarm's model predicts, or -1 if an input is out of range or there is
 /// no model with `count` inputs yet. The model is the latest that has arrived whole, or was restored.
+/// A model from before a run stays until that run succeeds, if there is room for both.
 int starling_agent_predict(const float* inputs, size_t count);
 
 /// Returns the last round in which the agent was asked to train, or 0 before the first.
 uint32_t starling_agent_round(void);
 
-/// Returns how many whole models have arrived since the start. Save when it has changed.
+/// Returns how often the model has been replaced since the start. Save when it has changed.
 uint32_t starling_agent_models_received(void);
 
 /// Three slots that outlast a reset, such as files or areas of flash. Slots 0 and 1 each take 20
