@@ -127,6 +127,7 @@ void member_actor<Core>::on_exit() {
       }
     } catch (...) {
       ++wires_->shared->counters->restarts;  // it starts afresh, as after any crash
+      legacy.failure = std::current_exception();
     }
   }
 }

@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <cstddef>
+#include <exception>
 #include <memory>
 #include <vector>
 
@@ -13,6 +14,7 @@ namespace starling::actors {
 struct member_legacy {
   std::vector<std::byte> state{};   ///< Of its strategy.
   std::vector<std::byte> memory{};  ///< Of its rule, reputations and server optimizer.
+  std::exception_ptr failure{};     ///< Why it could not leave all of that.
 };
 
 /// A plan is immutable, so a swarm grows by ending its members between two rounds and starting

@@ -18,6 +18,7 @@
 #include "actors/core/external/work_signal_driver.hpp"
 #include "actors/core/jury/suspicion.hpp"
 #include "actors/core/jury/thread_workers_driver.hpp"
+#include "actors/core/plan/handover.hpp"
 #include "actors/core/plan/board_gateway.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
@@ -235,6 +236,13 @@ bool collect_legacies(const plan& ended) {
   return true;
 }
 
+void log_failed_legacies(const handover& next, crash_log& crashes) {
+  for (std::uint32_t i = 0; i < next.legacies.size(); ++i) {
+    if (const auto& failure = next.legacies[i].failure)
+      crashes.add({i}, "it could not hand over its state: " + failure_text(failure));
+  }
+}
+
 void connect_external_members(const wiring& wires, const run_settings& settings) {
   if (wires.shared->search && !settings.virtual_time) {
     const auto wake = [members = wires.members](messages::node_id whom) {
@@ -343,7 +351,13 @@ stage_end run_actors(plan description, const run_settings& settings, const work_
   owner.throw_if_failed();
   signal.failure().rethrow_if_any();
   modules().after_run(*shared, result);
-  if (collect_legacies(*shared)) return shared;
+  if (collect_legacies(*shared)) {
+    run.end();
+    owner.throw_if_failed();
+    signal.failure().rethrow_if_any();
+    log_failed_legacies(*shared->live.gate->successor(), crashes);
+    return shared;
+  }
   if (run.hosts) run.hosts->leave(result);
   take_measures(result, *shared, wall_start);
   run.end();
