@@ -130,7 +130,7 @@ class request_reader {
         }
       }
     }
-    warn_of_invalid_indicator(out);
+    require_valid_indicators(out);
     const auto by_input = factors_by_input(factors_, model_.schema);
     if (!by_input) throw std::invalid_argument("inputs: " + by_input.error());
     preprocess_inputs(model_.schema, *by_input, out.examples);
@@ -142,15 +142,15 @@ class request_reader {
   }
 
   /// A table's row may by chance have as many numbers as the model has encoded inputs.
-  void warn_of_invalid_indicator(model_examples& out) const {
+  void require_valid_indicators(const model_examples& out) const {
     for (std::size_t row = 0; row < rows_.size(); ++row) {
       for (const auto input : columns_.indicators) {
         const float x = out.examples.inputs[row * features_ + input];
         if (x == 0 || x == 1 || std::isnan(x)) continue;
-        out.warnings.push_back(row_name(row) + " is read as encoded inputs, but '" +
-                               model_.schema.inputs[input] +
-                               "' is neither 0 nor 1; name a table's columns in 'columns'");
-        return;
+        throw std::invalid_argument("inputs: " + row_name(row) +
+                                    " is read as encoded inputs, but '" +
+                                    model_.schema.inputs[input] +
+                                    "' is neither 0 nor 1; name a table's columns in 'columns'");
       }
     }
   }

@@ -44,9 +44,9 @@ TEST_CASE("what was assumed about a row is in the answer") {
   CHECK(answer_to(R"({"inputs": [{"age": 1, "sex": "f"}, {"aeg": 1, "sex": "f"}]})")
             .warnings.at(0)
             .starts_with("row 2 is the first without 'age'"));
-  CHECK(answer_to(R"({"inputs": [[30, 0, 1, 0], [30, 0, 2, 1]]})")
-            .warnings.at(0)
-            .starts_with("row 2 is read as encoded inputs, but 'sex=f' is neither 0 nor 1"));
+  CHECK(
+      error_of(R"({"inputs": [[30, 0, 1, 0], [30, 0, 2, 1]]})")
+          .starts_with("inputs: row 2 is read as encoded inputs, but 'sex=f' is neither 0 nor 1"));
 }
 
 TEST_CASE("a row of missing values keeps its place, also with one column") {
