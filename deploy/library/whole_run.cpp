@@ -521,6 +521,15 @@ std::string whole_run::write_reputations() {
 }
 
 messages::result<std::filesystem::path, std::string> whole_run::write_report() const {
+  auto page = write_folder();
+  for (const auto& service : services_) {
+    auto why = service->output_failure();
+    if (page && !why.empty()) return messages::failure{std::move(why)};
+  }
+  return page;
+}
+
+messages::result<std::filesystem::path, std::string> whole_run::write_folder() const {
   if (!wishes_.report) return std::filesystem::path();
   if (recorder_ && recorder_->keeps_earlier_report()) {
     tell(run_news::kind::problem,

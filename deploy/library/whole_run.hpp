@@ -70,7 +70,8 @@ class whole_run {
   /// left to tell. Returns what went wrong, or nothing.
   std::string write_reputations();
   /// Returns the path of report.html, or of nothing where no report is wanted, or where a run
-  /// without a round has left the earlier one as it was.
+  /// without a round has left the earlier one as it was. Also fails for a
+  /// `run_service::output_failure`.
   messages::result<std::filesystem::path, std::string> write_report() const;
   /// Writes the result as JSON, encrypted where the run's files are.
   messages::result<std::filesystem::path, std::string> write_json() const;
@@ -111,6 +112,7 @@ class whole_run {
   /// After this `input_` must not change: the audit log has the hashes of its files.
   void complete(run_result outcome, bool external);
   void add_files_beside_model();
+  messages::result<std::filesystem::path, std::string> write_folder() const;
   void tell(run_news::kind what, const std::string& text, attribution why = {}) const {
     wishes_.tell(what, text, std::move(why));
   }

@@ -39,6 +39,9 @@ class run_service {
   virtual void finish(run_result& /*result*/) {}
   /// Once the other hosts no longer wait for this one.
   virtual void after_run(const run_result& /*result*/) {}
+  /// Why the user's code has not written all that it should after a run that has succeeded; or
+  /// empty. It counts like a report that cannot be written.
+  [[nodiscard]] virtual std::string output_failure() const { return {}; }
 };
 
 template <class Service>

@@ -42,7 +42,10 @@ std::string bounded_figures_warning(const run_result& result) {
 class scripts_service final : public run_service {
  public:
   scripts_service(const swarm_options& options, run_wishes& wishes, actors::plug_ins& own)
-      : how_(options.script), wishes_(wishes), places_(script_places(options, wishes)) {
+      : how_(options.script),
+        has_earlier_defaults_(options.defaults.set != default_set::current),
+        wishes_(wishes),
+        places_(script_places(options, wishes)) {
     if (own.strategies || own.learner)
       throw invalid_swarm("script.file",
                           "the script does the training, so the run takes no clients");
@@ -91,11 +94,11 @@ class scripts_service final : public run_service {
       }
       result.failure = failure->origin;
     }
+    if (result.succeeded()) check_tables(result);
     if (!result.succeeded()) group_->cancel();
     for (const auto& script : scripts_)
       result.script_peak_rss_bytes += script.supervisor->process()->peak_bytes();
     report_restarts(result);
-    if (result.succeeded()) tables_->warn_of_unread_tables(result);
     if (auto text = bounded_figures_warning(result); !text.empty())
       result.warn(run_cause::result_warning, std::move(text));
   }
@@ -110,17 +113,33 @@ class scripts_service final : public run_service {
         scripts_[i].supervisor->process()->ask({{"do", "end"}, {"parameters", model.size()}},
                                                model.bytes());
       } catch (const std::runtime_error& error) {
-        wishes_.tell(run_news::kind::warning,
-                     std::string("the training is complete, but after it ") + error.what(),
-                     {run_cause::code_failed});
+        if (output_failure_.empty())
+          output_failure_ = std::string("the training is complete, but after it ") + error.what();
       }
     }
     for (const auto& script : scripts_) script.supervisor->process()->await_exit();
     scripts_.clear();
   }
 
+  [[nodiscard]] std::string output_failure() const override { return output_failure_; }
+
  private:
   using file_contents = std::map<std::string, std::string>;
+
+  /// A run that an earlier release has begun or signed ends as it would have.
+  void check_tables(run_result& result) const {
+    if (!tables_) return;
+    for (auto& [key, text] : tables_->ignored_settings()) {
+      if (has_earlier_defaults_) {
+        result.warnings.push_back(
+            attributed(result.causes, {run_cause::ignored_setting, key}, std::move(text)));
+      } else if (result.succeeded()) {
+        result.stopped_by = stop_reason::node_failed;
+        result.detail = std::move(text);
+        result.failure = {.cause = run_cause::bad_setting, .subject = key};
+      }
+    }
+  }
 
   std::shared_ptr<actors::script_group> new_group() {
     auto group = std::make_shared<actors::script_group>();
@@ -294,15 +313,20 @@ class scripts_service final : public run_service {
         add_files(*script_of({own.node}).supervisor->process(),
                   "personal-" + std::to_string(own.node), own.model, metadata, files);
     } catch (const std::runtime_error& error) {
-      wishes_.tell(
-          run_news::kind::warning,
-          std::string("the model's file has no shapes or frozen weights, because ") + error.what(),
-          {run_cause::write_failed});
+      auto why =
+          std::string("the model's file has no shapes or frozen weights, because ") + error.what();
+      if (result.succeeded()) {
+        output_failure_ = std::move(why);
+      } else {
+        wishes_.tell(run_news::kind::problem, why, {run_cause::write_failed});
+      }
     }
     return files;
   }
 
   script_options how_;
+  bool has_earlier_defaults_;
+  std::string output_failure_;
   run_wishes& wishes_;
   std::vector<nlohmann::json> places_;
   std::mutex mutex_;

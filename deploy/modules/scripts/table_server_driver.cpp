@@ -92,24 +92,25 @@ table_server::~table_server() {
   if (listener_.open()) ::shutdown(listener_.number(), SHUT_RDWR);  // ends the wait at once
 }
 
-void table_server::warn_of_unread_tables(run_result& result) const {
+auto table_server::ignored_settings() const -> std::vector<ignored_setting> {
   const std::scoped_lock lock(mutex_);
+  std::vector<ignored_setting> found;
   for (std::size_t i = 0; i < sources_.size(); ++i) {
     if (read_.contains(i)) continue;
     const auto& options = sources_[i].options;
-    const auto warn = [&](const char* key, const std::string& what) {
-      result.warnings.push_back(
-          attributed(result.causes, {run_cause::ignored_setting, key},
-                     "the script has not called `table()` of its node, so it has read " +
-                         options.path.string() + " without " + what));
+    const auto add = [&](const char* key, const std::string& what) {
+      found.push_back({.key = key,
+                       .text = "the script has not called `table()` of its node, so it has read " +
+                               options.path.string() + " without " + what});
     };
-    if (is_mapped(options)) warn("data.mapping", "its mapping and unit factors");
-    if (!options.where.empty()) warn("data.where", "data.where");
-    if (!options.variables.empty()) warn("data.variables", "data.variables");
-    if (!options.derive.empty()) warn("data.derive", "data.derive");
+    if (is_mapped(options)) add("data.mapping", "its mapping and unit factors");
+    if (!options.where.empty()) add("data.where", "data.where");
+    if (!options.variables.empty()) add("data.variables", "data.variables");
+    if (!options.derive.empty()) add("data.derive", "data.derive");
     if (std::ranges::any_of(options.columns, [](const auto& one) { return one.factor == 1; }))
-      warn("data.columns", "data.columns");
+      add("data.columns", "data.columns");
   }
+  return found;
 }
 
 void table_server::serve() {

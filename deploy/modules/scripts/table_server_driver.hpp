@@ -4,7 +4,9 @@
 #include <filesystem>
 #include <map>
 #include <mutex>
+#include <string>
 #include <thread>
+#include <vector>
 
 #include "actors/system/descriptor_driver.hpp"
 #include "actors/workloads/script/script_process_driver.hpp"
@@ -26,8 +28,12 @@ class table_server {
   table_server(const table_server&) = delete;
   table_server& operator=(const table_server&) = delete;
 
-  /// Says which mappings and settings had no effect, because no script has asked for their table.
-  void warn_of_unread_tables(run_result& result) const;
+  struct ignored_setting {
+    std::string key;
+    std::string text;
+  };
+  /// The mappings and settings that had no effect, because no script has asked for their table.
+  [[nodiscard]] std::vector<ignored_setting> ignored_settings() const;
 
  private:
   void serve();

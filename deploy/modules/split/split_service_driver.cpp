@@ -52,17 +52,16 @@ std::map<std::string, std::string> notes_of_parts(const run_wishes& wishes) {
 }
 
 /// Tokens that are learned from the text differ for another text.
-void check_tokens_of_start(std::map<std::string, std::string> notes, actors::prepared& ready) {
+void check_tokens_of_start(std::map<std::string, std::string> notes,
+                           const actors::prepared& ready) {
   const auto& text = ready.data.train;
   if (!text || notes["part"] != "0" || text->tokenizer ||
       notes["token_pairs"] ==
           (text->token_pairs.empty() ? "" : nlohmann::json(text->token_pairs).dump()))
     return;
-  const std::string why =
-      "the model has learned its tokens from another text; name that text, or use data.tokenizer "
-      "in training";
-  if (!ready.run.options.split.train) throw invalid_swarm("--start-from", why);
-  ready.run.warn(run_cause::result_warning, "--start-from: " + why);
+  throw invalid_swarm("--start-from",
+                      "the model has learned its tokens from another text; name that text, or use "
+                      "data.tokenizer in training");
 }
 
 class split_service final : public run_service {
@@ -115,7 +114,7 @@ class split_service final : public run_service {
 
     state.ready = actors::prepare_split(o, own);
     state.ready.run.checkpoint_notes[folder_note] = folder;
-    check_tokens_of_start(start_notes, state.ready);
+    if (!own.resumed) check_tokens_of_start(start_notes, state.ready);
     cut_ = state.ready.run.checkpoint_notes["split.blocks"];
     if (met_) {
       met_->move_into(state.ready.run);
@@ -153,10 +152,10 @@ class split_service final : public run_service {
   void after_run(const run_result& result) override try {
     if (scripts_ && result.succeeded()) scripts_->finish();
   } catch (const std::runtime_error& error) {
-    state_.wishes.tell(run_news::kind::warning,
-                       std::string("the training is complete, but after it ") + error.what(),
-                       {run_cause::code_failed});
+    output_failure_ = std::string("the training is complete, but after it ") + error.what();
   }
+
+  [[nodiscard]] std::string output_failure() const override { return output_failure_; }
 
  private:
   static constexpr auto folder_note = "split.folder";
@@ -251,6 +250,7 @@ class split_service final : public run_service {
   std::shared_ptr<actors::script_model> scripts_;
   std::optional<agreed_host> met_;
   std::string cut_;
+  std::string output_failure_;
   std::shared_ptr<actors::running_split> stages_;
 };
 

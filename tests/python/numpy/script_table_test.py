@@ -65,13 +65,12 @@ def test_hosts_get_their_own_tables(folder):
         assert result["metrics"]["sugar"] == pytest.approx(5)
 
 
-def test_a_script_that_reads_the_raw_file_is_warned_of(folder):
+def test_a_script_that_reads_the_raw_file_despite_a_mapping_or_a_cohort_fails(folder):
     (folder.path / "sites/south").write_text(SCALED)
     (folder.path / "sites/south.mapping.yaml").write_text("variables: {sugar: {factor: 0.5}}")
-    warning, = folder.run("--config=raw=true")["warnings"]
-    assert "south without its mapping" in warning
-    warnings = folder.run("--config=raw=true", "data.where=age>60")["warnings"]
-    assert "without data.where" in warnings[0]
+    assert "south without its mapping" in folder.run("--config=raw=true", status=1)["detail"]
+    result = folder.run("--config=raw=true", "data.where=age>60", status=1)
+    assert "without data.where" in result["detail"]
 
 
 def test_sites_give_the_mapped_table_and_warn_of_the_raw_file(folder):
