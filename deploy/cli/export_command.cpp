@@ -14,6 +14,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/model_choice.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/networks/pretrained/transformers_export.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
@@ -101,12 +102,18 @@ int write_joined(const export_arguments& a) try {
   if (const auto why = actors::output_directory().claim(a.output); !why.empty())
     return refuse("-o: " + why);
   std::string problem;
-  join_files(stored, a.format == "transformers",
-             [&](const std::string& name, std::string_view content) {
-               if (!problem.empty()) return;
-               if (const auto written = write_whole(folder / name, content); !written)
-                 problem = written.error();
-             });
+  const auto write = [&](const std::string& name, std::string_view content) {
+    if (!problem.empty()) return;
+    if (const auto written = write_whole(folder / name, content); !written)
+      problem = written.error();
+  };
+  join_files(stored, a.format == "transformers", write);
+  const auto source = optimizers::is_checkpoint(paths.front()) ? paths.front() : stored.folder();
+  if (const auto file = source / optimizers::mappings_file_name; optimizers::has_saved_file(file)) {
+    const auto mappings = optimizers::read_saved_file(file);
+    if (!mappings) return refuse(mappings.error(), exit_failed);
+    write(optimizers::mappings_file_name, *mappings);
+  }
   return problem.empty() ? exit_success : refuse(problem, exit_failed);
 } catch (const std::runtime_error& why) {
   return refuse(why.what());

@@ -110,7 +110,8 @@ class Federated(unittest.TestCase):
                 out = f"out{number}"
                 self.call("run", "table.yaml", "--virtual-time", "--report", out, *flags(sets))
                 reported = self.read(f"{out}/run.json")
-                saved = json.loads(self.call("evaluate", out, "table.csv", "--held-out", "--json"))
+                saved = json.loads(self.call("evaluate", f"{out}/model.safetensors", "table.csv",
+                                             "--held-out", "--json"))
                 self.assertAlmostEqual(joint(reported, "accuracy"), saved["accuracy"], places=6)
 
     def test_every_host_reports_the_figures_of_the_global_model(self) -> None:

@@ -19,6 +19,7 @@ bool has_word(const std::string& words, const std::string& word) {
 bool is_later(const deploy::key& one) {
   return one.section == "script" || one.section == "split" ||
          has_word(
+             "swarm.starting_model evaluation.keep_every "
              "swarm.edition data.reader hosts.prefer_swarm_model rounds.wait_for_emulation "
              "data.name data.where rounds.monitor rounds.monitor_mode strategy.personal "
              "secure_aggregation.wide_statistics rounds.work_max aggregation.threat "

@@ -1,4 +1,5 @@
 #include "deploy/library/state/checkpoint_file.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 
 #include <doctest/doctest.h>
 
@@ -24,6 +25,20 @@ TEST_CASE("a checkpoint reads back as it was") {
   REQUIRE_MESSAGE(read, read.error());
   CHECK(read->round == three().round);
   CHECK(read->states == three().states);
+}
+
+TEST_CASE("a checkpoint ends with its files, which resuming skips") {
+  const deploy::checkpoint_files files{{"model.safetensors", "model"}, {"run.json", "{}"}};
+  const auto bytes = checkpoint_bytes(three(), "me", {}, files);
+  const auto read = read_checkpoint(bytes, me);
+  REQUIRE_MESSAGE(read, read.error());
+  CHECK(read->states == three().states);
+  const auto found = optimizers::parse_embedded_files(bytes, bytes.size());
+  REQUIRE_MESSAGE(found, found.error());
+  REQUIRE(found->size() == files.size());
+  for (const auto& entry : *found)
+    CHECK(bytes.substr(entry.second.offset, entry.second.size) == files.at(entry.first));
+  CHECK_FALSE(optimizers::parse_embedded_files(bytes, bytes.size() - 6));
 }
 
 TEST_CASE("the parts of version 3 read back as they were") {
