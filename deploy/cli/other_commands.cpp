@@ -18,6 +18,7 @@
 #include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
+#include "deploy/config/workloads.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/earlier/replaced_inputs.hpp"
 #include "deploy/report/page/search/comparison.hpp"
@@ -35,6 +36,7 @@ struct config_arguments {
   override_flags overrides;
   bool print = false;
   bool reference = false;
+  bool life_cycle = false;
 };
 
 std::vector<std::string> preset_names() {
@@ -98,6 +100,7 @@ std::string listed_presets() {
 
 messages::result<std::string, int> config_text(const config_arguments& a) {
   if (a.reference) return reference_markdown();
+  if (a.life_cycle) return life_cycle_json();
   if (a.print) return effective(a);
   if (a.preset.empty()) return listed_presets();
   const auto known = find_preset(a.preset);
@@ -170,6 +173,8 @@ void add_config(CLI::App& program, int& status) {
   add_override_flags(*command, a->overrides);
   command->add_flag("--reference", a->reference,
                     "Print the reference of all swarm file keys in Markdown");
+  command->add_flag("--life-cycle", a->life_cycle,
+                    "Print the kinds of run, their guarantees and the exceptions as JSON");
   command->callback([a, &status] { status = config(*a); });
 }
 

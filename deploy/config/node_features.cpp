@@ -7,6 +7,7 @@
 #include "actors/core/compatibility/table.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/swarm/prepare.hpp"
+#include "deploy/config/workloads.hpp"
 
 namespace starling::deploy {
 
@@ -66,22 +67,20 @@ constexpr auto node_feature_list = std::to_array<node_feature>({
     {"Comparison with training alone", [](auto& o) { o.evaluation.alone = true; }},
 });
 
-enum class node_kind : unsigned char { native, member, client, process };
-
 /// Empty where the feature works.
-std::string reason_against(const node_feature& feature, node_kind kind) {
+std::string reason_against(const node_feature& feature, workload_kind kind) {
   swarm_options o;
   o.nodes = 24;
   o.topology = topology::star{};
   actors::plug_ins own;
-  if (kind != node_kind::native) own.strategies = [](messages::node_id) { return nullptr; };
-  own.external_clients = kind != node_kind::native;
+  if (kind != workload_kind::native) own.strategies = [](messages::node_id) { return nullptr; };
+  own.external_clients = kind != workload_kind::native;
   own.clients_apply_fedprox = own.clients_apply_scaffold = own.clients_clip_rows =
-      kind == node_kind::member;
+      kind == workload_kind::member;
   feature.set(o);
   // Other strategies and their keys cannot be combined with `process`, for the clients' reasons.
   const auto* plain = std::get_if<strategy::sgd>(&o.strategy);
-  if (kind == node_kind::process && plain != nullptr && plain->work.ditto == 0) {
+  if (kind == workload_kind::process && plain != nullptr && plain->work.ditto == 0) {
     o.strategy = strategy::process{.command = {"program"}, .personal = plain->work.personal};
     own.external_clients = false;
   }
@@ -107,8 +106,8 @@ std::string node_features_markdown() {
   std::vector<std::string> reasons;
   for (const auto& feature : node_feature_list) {
     text.append("| ").append(feature.name);
-    for (const auto kind :
-         {node_kind::native, node_kind::member, node_kind::client, node_kind::process}) {
+    for (const auto kind : {workload_kind::native, workload_kind::member, workload_kind::flower,
+                            workload_kind::process}) {
       const auto reason = reason_against(feature, kind);
       if (!reason.empty() && std::ranges::count(reasons, reason) == 0) reasons.push_back(reason);
       const auto number = std::ranges::find(reasons, reason) - reasons.begin() + 1;
