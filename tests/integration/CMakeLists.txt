@@ -18,6 +18,8 @@ if(TARGET starling)
     model_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: a saved model keeps its units and figures, and text stays text"
     saved_model_test.py ${program} ${source} TIMEOUT 300)
+  starling_script_test("integration: a run folder or a checkpoint has all that prediction needs"
+    run_folder_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: models as ONNX say the same elsewhere"
     onnx_test.py ${program} ${source} GROUP slow)
   starling_script_test("integration: graphs, sentences and pictures are learned and asked"
