@@ -108,6 +108,7 @@ nlohmann::json run_for_script(const swarm_options& options, const run_wishes& wi
           {"output", options.script.output.string()},
           {"waits", true},  // the package of release 0.5.0, as a site may have it, needs this
           {"shares_attached", static_cast<bool>(options.script.share_attached)},
+          {"has_earlier_defaults", options.defaults.set != default_set::current},
           {"saves", options.checkpoint.enabled()},
           {"prompt", options.split.prompt},
           {"nodes", options.nodes},
