@@ -7,6 +7,7 @@
 #include "actors/core/aggregator/aggregator.hpp"
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/root_state.hpp"
 #include "actors/core/checkpoint/save_schedule.hpp"
 
 namespace starling::actors {
@@ -40,13 +41,19 @@ messages::tensor model_in_root_state(const std::vector<std::byte>& state) {
 /// The root closes the rounds, so it is never behind.
 void aggregator::save_into(member_report& report) {
   replicate_into(report);
-  if (!(parent_ ? saves_after(*plan_, number_)
-                : plan_->checkpointed(number_) || plan_->keeps_every_round()))
-    return;
+  if (!parent_ && !plan_->home) {
+    plan_->counters->last_root =
+        std::make_shared<const root_state>(root_state{0, number_.value, model_, {}});
+  }
+  if (!parent_ && reports_unevaluated_model(*plan_, number_) && !model_.empty())
+    report.model = plan_->model_in(model_);
+  if (!(parent_ ? saves_after(*plan_, number_, number_) : is_kept(*plan_, number_))) return;
+  const auto began = plan_->pace ? plan_->pace->now() : messages::time_point();
   if (!parent_) report.state = root_state_of(model_);
   report.memory = jury_.memory();
   report.extras =
       write_extras({number_, jury_.rule_round()}, [this](archive& a) { exchange_extras(a); });
+  if (plan_->pace) plan_->pace->count_copy(began);
 }
 
 void aggregator::replicate_into(member_report& report) {

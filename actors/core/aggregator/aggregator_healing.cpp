@@ -2,11 +2,22 @@
 // that have moved to another host.
 
 #include "actors/core/aggregator/aggregator.hpp"
+#include "actors/core/checkpoint/root_state.hpp"
 
 namespace starling::actors {
 
 /// To repeat the rounds since a regular checkpoint keeps the run exact.
 void aggregator::begin_without_replica(messages::time_point now, effects& out) {
+  if (const auto last = plan_->counters->last_root.load(); last && last->round > number_.value) {
+    number_ = {last->round};
+    model_ = last->model;
+    if (downlink_) downlink_->replace(origin());
+    auto& note = out.reports.emplace_back();
+    note.member = id_;
+    note.round = number_;
+    note.what = member_report::kind::written;
+    note.is_fetched = true;
+  }
   if (!fetches_model()) return begin_first_round(now, out);
   const auto repeated =
       number_.value > 0 ? std::max<std::uint64_t>(plan_->options.checkpoint.every, 1) : 0;

@@ -1,5 +1,9 @@
 #include "actors/core/checkpoint/save_schedule.hpp"
 
+#include <chrono>
+#include <cstddef>
+#include <utility>
+
 #include "transports/emulation/emulated_link.hpp"
 
 namespace starling::actors {
@@ -17,9 +21,46 @@ bool in_lockstep(const swarm_options& o) {
   return waits_for_all && all_work && no_faults && !transports::emulates(o.emulate);
 }
 
-bool saves_after(const plan& run, messages::round_number r) {
-  if (run.keeps_every_round()) return true;
+std::shared_ptr<save_pace> pace_of(const plan& run, std::function<messages::time_point()> clock) {
+  using namespace std::chrono_literals;
+  constexpr std::size_t small_parameters_max = std::size_t{1} << 22U;
+  const auto& o = run.options;
+  if (!o.checkpoint.enabled() || run.program || run.split || run.search) return nullptr;
+  save_pace_options pace{.interval = o.checkpoint.interval, .allowance = 50ms};
+  // A stop cannot wait for a round that needs other hosts or an external member's next call.
+  if ((run.home || run.external) && run.nodes_here() * run.dimension <= small_parameters_max)
+    pace.allowance = 5s;
+  // No other host can give a root its moments and reputations back.
+  if (run.home && run.graph->aggregators() > 0 && !run.root_elsewhere() &&
+      (run.server || run.books))
+    pace.interval = 0s;
+  // A round that is repeated would spend privacy twice, or be refused its secure sum.
+  if (o.privacy.enabled() || o.secure_aggregation.enabled)
+    pace = {.interval = 0s, .write_share = 0.08, .copy_share = 1};
+  if (!o.checkpoint.automatic) pace.interval.reset();
+  return std::make_shared<save_pace>(pace, std::move(clock));
+}
+
+save_pace* active_pace(const plan& run) {
+  return run.pace && run.counters->next_checkpoint == 0 ? run.pace.get() : nullptr;
+}
+
+bool is_kept(const plan& run, messages::round_number r) {
+  const auto* pace = active_pace(run);
+  return (pace != nullptr && pace->keeps(r)) || run.checkpointed(r);
+}
+
+bool saves_after(const plan& run, messages::round_number r, messages::round_number saved) {
+  if (const auto* pace = active_pace(run); pace != nullptr && pace->keeps(saved, r)) return true;
   return run.options.checkpoint.every > 0 && (run.checkpointed(r) || !in_lockstep(run.options));
+}
+
+bool reports_unevaluated_model(const plan& run, messages::round_number r) {
+  constexpr std::size_t nodes_max = 1024;  // the monitor holds a model of each
+  const auto every = run.options.evaluation.every;
+  if (run.evaluated(r) || (every != 0 && r.value > every) || run.best_wins() || run.split)
+    return false;
+  return run.graph->aggregators() > 0 || run.nodes_here() <= nodes_max;
 }
 
 }  // namespace starling::actors

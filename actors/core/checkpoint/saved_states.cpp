@@ -61,10 +61,13 @@ checkpoint saved_states::assemble(round_number round) {
   return out;
 }
 
-void saved_states::forget_before(round_number round) {
+void saved_states::forget_before(round_number round, round_number spared) {
   for (auto& [member, own] : kept_) {
-    const auto ahead = std::ranges::upper_bound(own, round, {}, &saved::round);
-    if (ahead != own.begin()) own.erase(own.begin(), std::prev(ahead));
+    const auto keep_last = [&own](auto first, round_number until) {
+      const auto ahead = std::ranges::upper_bound(first, own.end(), until, {}, &saved::round);
+      return ahead == first ? first : std::next(own.erase(first, std::prev(ahead)));
+    };
+    keep_last(keep_last(own.begin(), spared), round);
   }
 }
 

@@ -29,8 +29,8 @@ class saved_states {
   [[nodiscard]] bool changed_by(messages::round_number round) const;
   /// The states, memories and extras after `round`. Rounds ascend from call to call.
   [[nodiscard]] checkpoint assemble(messages::round_number round);
-  /// Drops the states that no checkpoint of `round` or a later one would hold.
-  void forget_before(messages::round_number round);
+  /// Drops the states that no checkpoint of `spared`, of `round` or of a later one would hold.
+  void forget_before(messages::round_number round, messages::round_number spared);
 
   /// For a snapshot: the states that are ahead of the last checkpoint, which holds the others.
   void exchange(archive& a);

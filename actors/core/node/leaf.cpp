@@ -210,7 +210,7 @@ void leaf::answer_bucket(const messages::bucket_packet& asked, effects& out) con
 
 /// Before its proposal goes up: so the monitor has it before the root can close the round.
 void leaf::write_down(effects& out) {
-  if (!saves_after(*plan_, number_)) return;
+  if (!saves_after(*plan_, number_, saved_)) return;
   member_report r;
   r.member = id_;
   r.round = number_;

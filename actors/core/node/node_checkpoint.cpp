@@ -11,7 +11,7 @@
 namespace starling::actors {
 
 void node::save_into(member_report& report) {
-  if (!saves_after(*plan_, number_)) return;
+  if (!saves_after(*plan_, number_, saved_)) return;
   save_state(report);
   report.memory = jury_->memory();
   report.extras = write_extras({number_, jury_->rule_round()}, [this](archive& a) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/core/checkpoint/save_schedule.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/registry.hpp"
@@ -264,6 +265,8 @@ member_report participant::made_report(member_report::kind what) {
   r.masked = std::exchange(masked_, masked_update::none);
   r.train_score = mine_.score.value();
   if (plan_->evaluated(number_) && plan_->judges(id_, number_)) judge_own(r);
+  if (reports_unevaluated_model(*plan_, number_) && plan_->judges(id_, number_))
+    r.model = plan_->model_in(strategy_->parameters());
   return r;
 }
 

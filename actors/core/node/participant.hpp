@@ -103,7 +103,7 @@ class participant {
   /// model is.
   [[nodiscard]] member_report made_report(member_report::kind what);
   /// A liar's ends with what its attack has learned.
-  void save_state(member_report& into) const;
+  void save_state(member_report& into);
 
   /// How long to listen before making do with little.
   [[nodiscard]] messages::duration patience() const;
@@ -125,6 +125,7 @@ class participant {
   messages::timer_table<timer, 4> timers_;
   messages::round_number number_;
   messages::round_number adopted_;  ///< The round whose combination the strategy has.
+  messages::round_number saved_;    ///< When it last saved its state. Not in snapshots.
   messages::round_number drawn_;    ///< Adaptive gossip: when it drew whom it tells.
   messages::model_update mine_;
   messages::model_update previous_;

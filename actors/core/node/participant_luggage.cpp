@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/checkpoint/save_pace.hpp"
 #include "actors/core/node/participant.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "optimizers/core/gradient/integer_update.hpp"
@@ -27,7 +28,8 @@ std::vector<std::byte> participant::strategy_state() const {
   return strategy_->exchange(s) ? s.written() : std::vector<std::byte>();
 }
 
-void participant::save_state(member_report& into) const {
+void participant::save_state(member_report& into) {
+  const auto began = plan_->pace ? plan_->pace->now() : messages::time_point();
   auto s = optimizers::state::streamed(plan_->state_files);
   auto round = adopted_;
   s.exchange(round);
@@ -36,6 +38,8 @@ void participant::save_state(member_report& into) const {
   s.exchange(learned);
   into.state = s.written();
   into.state_rest = s.rest();
+  saved_ = number_;
+  if (plan_->pace) plan_->pace->count_copy(began);
 }
 
 bool participant::resume(round_number saved_in) {

@@ -72,6 +72,8 @@ struct run_counters {
   std::atomic<std::uint64_t> next_checkpoint{0};
   /// As the hosts have agreed on it; null in one process.
   std::atomic<std::shared_ptr<const std::string>> run_id;
+  /// In one process: the root's last closed round and its model, for when it is restarted.
+  std::atomic<std::shared_ptr<const struct root_state>> last_root;
   std::shared_ptr<update_tally> updates;  ///< Set before the run; null in one process.
 };
 
@@ -262,8 +264,6 @@ struct plan {
   /// The organiser's lists up to the one of this run; null: the hosts cannot change.
   std::shared_ptr<const host_lists> lists{};
   std::uint64_t list_run_before = 0;  ///< The latest of those that this host has run; 0: none.
-  /// Members save after every round, so that a stop can write the last one that has closed.
-  bool saves_on_stop = false;
   /// Chooses the rounds that a stop can write, and those that are written by time. Null where only
   /// `checkpoint.every` counts.
   std::shared_ptr<class save_pace> pace{};
@@ -369,10 +369,6 @@ struct plan {
     const auto every = options.checkpoint.every;
     if (const std::uint64_t next = counters->next_checkpoint; next != 0) return r.value == next;
     return every != 0 && (r.value % every == 0 || r.value == options.rounds.max);
-  }
-  /// Whether the state after any round may be wanted.
-  [[nodiscard]] bool keeps_every_round() const {
-    return saves_on_stop && counters->next_checkpoint == 0;
   }
   /// Whether a run cannot go on after round `r` without the state of `member`. Among peers all are
   /// asked; in a tree the root, for its model, and those who work: where a particle is spawned, a

@@ -63,12 +63,16 @@ class host_presence {
   bool may_heal = true;
   /// The run was under way when this host joined it.
   std::atomic<bool> is_late = false;
+  /// How many other hosts have said that they have finished the run which this one continues.
+  std::atomic<std::size_t> have_finished = 0;
   /// This host stops only to start again with a new list of hosts.
   std::atomic<bool> changes_list = false;
+  /// This host stops because it cannot write its privacy ledger, which a restart may mend.
+  std::atomic<bool> cannot_write = false;
   /// Whether the stop that was asked for is to be followed by a start. Set before the run.
   std::function<bool()> expects_restart;
   [[nodiscard]] bool will_return() const {
-    return changes_list || (expects_restart && expects_restart());
+    return changes_list || cannot_write || (expects_restart && expects_restart());
   }
 
   /// With backup roots: null unless this host has been elected.

@@ -14,6 +14,7 @@
 #include <caf/send.hpp>
 
 #include "actors/core/adversary/conspiracy_actor.hpp"
+#include "actors/core/checkpoint/save_schedule.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/work_signal_driver.hpp"
 #include "actors/core/jury/suspicion.hpp"
@@ -91,13 +92,19 @@ bool interrupted(const run_settings& settings) {
   return settings.interrupt != nullptr && settings.interrupt->load(std::memory_order_relaxed);
 }
 
+/// A stop waits for a round that it can save. External members have ended their calls by then.
+bool may_stop(const plan& run) {
+  auto* const pace = active_pace(run);
+  return pace == nullptr || run.external || pace->may_stop(*run.live.gate);
+}
+
 /// After a failure the run ends as if interrupted, so that its checkpoint is written.
 void run_really(const run_settings& settings, const std::future<run_result>& done,
                 const wiring& wires, const work_signal& signal) {
   bool told = false;
   while (done.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready) {
     const bool has_failed = wires.owner->has_failed() || signal.failure().has_happened();
-    if ((interrupted(settings) || has_failed) && !told) {
+    if (!told && (has_failed || (interrupted(settings) && may_stop(*wires.shared)))) {
       caf::anon_send(wires.monitor, interrupt_run{});
       told = true;
     }
@@ -403,22 +410,13 @@ void share_threads(plan& run, std::size_t threads) {
   };
 }
 
-/// In one process a round may be so short that a copy of all states would slow it.
-bool can_save_on_stop(const plan& run, const run_settings& settings) {
-  constexpr std::size_t nodes_max = 1024;
-  constexpr std::size_t parameters_max = std::size_t{1} << 22U;
-  if (!run.options.checkpoint.enabled() || !settings.on_checkpoint || settings.virtual_time ||
-      run.program || run.split || run.search)
-    return false;
-  const auto nodes = run.graph->nodes();
-  return settings.host || run.options.checkpoint.automatic ||
-         (!run.external && nodes <= nodes_max && nodes * run.dimension <= parameters_max);
-}
-
 stage_end run_stage(plan description, const run_settings& settings,
                     steady_clock::time_point wall_start, crash_log& crashes) {
   if (settings.virtual_time) let_work_take_time(description);
-  description.saves_on_stop = can_save_on_stop(description, settings);
+  // Snapshots follow `checkpoint.every` alone.
+  if (settings.on_checkpoint &&
+      !(settings.virtual_time && description.options.checkpoint.every > 0))
+    description.pace = pace_of(description, [] { return steady_clock::now(); });
   modules().before_run(description, settings);
   const auto threads = description.options.aggregation.threads;
   if (threads > 1) description.workers = std::make_shared<thread_workers>(threads);

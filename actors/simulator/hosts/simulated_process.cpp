@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/audit/audit_log_driver.hpp"
+#include "actors/core/checkpoint/save_schedule.hpp"
 #include "actors/core/external/topics_driver.hpp"
 #include "actors/core/plan/board_gateway.hpp"
 #include "actors/core/reports/search_run.hpp"
@@ -91,7 +92,7 @@ std::shared_ptr<const plan> simulated_process::start(plan run) {
     run.options.rounds.max = run.privacy->last_round();
   }
   if (!run.presence) run.presence = std::make_shared<host_presence>(run.home->hosts());
-  run.saves_on_stop = run.options.checkpoint.enabled() && !run.split && !run.search;
+  run.pace = pace_of(run, [this] { return now(); });
   run.between_hosts = std::make_shared<host_counters>();
   for (const auto& host : run.options.hosts.list) run.between_hosts->each.emplace_back(host.name);
 

@@ -3,6 +3,7 @@
 #include <exception>
 
 #include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/checkpoint/save_pace.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
@@ -187,7 +188,12 @@ void monitor_actor::write_held_checkpoint() {
   const auto due = std::exchange(held_checkpoint_, nullptr);
   if (!due) return;
   const auto began = step_time(*plan_, clock());
-  if (on_checkpoint_) call_listener(*plan_, due->round.value, [&] { on_checkpoint_(*due); });
+  const auto write = [&] {
+    const auto wall_began = plan_->pace ? plan_->pace->now() : began;
+    on_checkpoint_(*due);
+    if (plan_->pace) plan_->pace->count_write(wall_began);
+  };
+  if (on_checkpoint_) call_listener(*plan_, due->round.value, write);
   if (plan_->program) plan_->program->checkpoint_done(due->round);
   if (writing_in_batch_) *writing_in_batch_ += step_time(*plan_, clock()) - began;
 }

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "actors/core/checkpoint/save_schedule.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/board_gateway.hpp"
 #include "actors/core/plan/registry.hpp"
@@ -38,7 +39,7 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
       passed_(plan_->graph->nodes(), plan_->rounds_before()),
       down_(plan_->graph->nodes(), false),
       members_live_(plan_->nodes_here()),
-      saved_(plan_->graph->members(), plan_->saves_on_stop ? 1 : plan_->options.checkpoint.every) {
+      saved_(plan_->graph->members(), plan_->pace ? 1 : plan_->options.checkpoint.every) {
   result_.name = plan_->options.name;
   result_.seed = plan_->options.seed;
   result_.nodes = plan_->graph->nodes();
@@ -175,6 +176,7 @@ void progress::interrupt() {
                      "raise rounds.deadlines_missed_max";
   }
   if (!stopped()) stopped_by_ = stop_reason::interrupted;
+  take_unevaluated_models();
   save_last_round();
 }
 
@@ -190,7 +192,10 @@ void progress::note_recovery(const member_report& report) {
   has_fetched_ = true;
   for (auto r = first_open_; r < report.round.value; ++r)
     find(r)->passed = std::max<std::size_t>(live(), 1);
-  if (!plan_->server && !plan_->books) return;
+  const auto& saved = plan_->resumed;
+  const bool has_memory = saved && report.member.value < saved->memories.size() &&
+                          !saved->memories[report.member.value].empty();
+  if ((!plan_->server && !plan_->books) || has_memory) return;
   result_.warn(run_cause::root_changed,
                "the root has taken the model of round " + round +
                    " from the nodes, which hold neither its optimizer's moments nor its "
@@ -347,6 +352,10 @@ void progress::note_rule(std::uint64_t round) {
 
 void progress::count_verdict(const member_report& report, open_round& r) {
   if (!report.evaluated && report.model.empty()) return;
+  if (!report.evaluated && reports_unevaluated_model(*plan_, report.round)) {
+    unevaluated_[report.member] = report.model;
+    return;
+  }
   if (r.verdicts.empty() && !tree()) r.verdicts.reserve(live());
   if (report.evaluated) {
     r.verdicts.push_back(

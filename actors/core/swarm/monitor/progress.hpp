@@ -184,8 +184,13 @@ class progress {
   void follow_term();
   void continue_after(const progress& earlier);
   void assemble_checkpoint(messages::round_number number);
-  /// Makes a checkpoint of the last closed round due, unless there is one.
+  /// Makes a checkpoint of the last kept round due, unless there is one.
   void save_last_round();
+  /// Makes the checkpoint of a round that has just closed due, if `checkpoint.every` or the pace
+  /// asks for it.
+  void save_if_due(messages::round_number closed);
+  /// Makes the models of the last round the result, if no round has been evaluated since.
+  void take_unevaluated_models();
   void note_recovery(const member_report& report);
   std::vector<round_report> add_search_step(const member_report& report, messages::time_point now);
   void save_ended_search();
@@ -244,6 +249,9 @@ class progress {
   std::uint64_t repeats_until_ = 0;  ///< As last warned of.
   std::string saved_nonce_;          ///< In the last checkpoint; hosts may agree on another later.
   bool owes_last_checkpoint_ = false;
+  std::uint64_t kept_round_ = 0;  ///< The last one whose states can still be written.
+  /// Each member's latest model, from a round that was not evaluated. Not in snapshots.
+  std::map<messages::node_id, messages::tensor> unevaluated_;
   bool has_fetched_ = false;  ///< The root has taken a trained model from the nodes.
   /// The last round in which the hosts were too few, or a host left a secure sum.
   std::uint64_t disturbed_in_ = 0;

@@ -1,8 +1,13 @@
 // The checkpoints that become due as rounds close, and the monitor's own part in them.
 
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/save_schedule.hpp"
 #include "actors/core/checkpoint/saved_reader.hpp"
 #include "actors/core/checkpoint/saved_rules.hpp"
 #include "actors/core/plan/registry.hpp"
@@ -12,6 +17,7 @@
 namespace starling::actors {
 
 void progress::assemble_checkpoint(messages::round_number number) {
+  const auto began = plan_->pace ? plan_->pace->now() : messages::time_point();
   // A host that joins late passes many rounds at once, all with the same states.
   if (!due_.empty() && !saved_.changed_by(number)) due_.pop_back();
   auto next = saved_.assemble(number);
@@ -58,14 +64,49 @@ void progress::assemble_checkpoint(messages::round_number number) {
       next.personal = plan_->personal_in_round(result.model, result.personal_models);
   }
   due_.push_back(std::make_shared<const checkpoint>(std::move(next)));
+  if (plan_->pace) plan_->pace->count_write(began);
 }
 
 void progress::save_last_round() {
-  const auto last = result_.rounds;
-  if (!plan_->keeps_every_round() || last <= std::max(saved_round_, plan_->rounds_before())) return;
-  if (last < plan_->options.rounds.max) return assemble_checkpoint({last});
-  // Nothing resumes from the last round, but its model may not have been agreed yet.
-  if (last - 1 > std::max(saved_round_, plan_->rounds_before())) assemble_checkpoint({last - 1});
+  const auto last = std::min(kept_round_, result_.rounds);
+  if (active_pace(*plan_) != nullptr && last > std::max(saved_round_, plan_->rounds_before()))
+    assemble_checkpoint({last});
+}
+
+void progress::save_if_due(messages::round_number closed) {
+  auto* const pace = active_pace(*plan_);
+  // Nothing resumes from the last round, and its model may not have been agreed yet. So the round
+  // before it stays kept, and its own checkpoint waits for the agreement.
+  const bool is_last = closed.value >= plan_->options.rounds.max;
+  owes_last_checkpoint_ =
+      agreement_ && plan_->options.checkpoint.automatic && pace != nullptr && is_last;
+  if (plan_->evaluated(closed)) unevaluated_.clear();
+  bool is_due = plan_->checkpointed(closed);
+  if (!is_last && is_kept(*plan_, closed)) kept_round_ = closed.value;
+  if (!is_last && pace != nullptr && !stopped())
+    is_due = pace->round_closed(closed, is_due, *plan_->live.gate);
+  if (is_due && !owes_last_checkpoint_) assemble_checkpoint(closed);
+  if (plan_->pace && !is_last) saved_.forget_before(closed, {kept_round_});
+}
+
+void progress::take_unevaluated_models() {
+  const auto every = plan_->options.evaluation.every;
+  if (unevaluated_.empty() || result_.rounds <= last_evaluated_ ||
+      (every != 0 && result_.rounds >= every))
+    return;
+  open_round latest;
+  for (auto& [member, model] : std::exchange(unevaluated_, {}))
+    latest.verdicts.push_back({member, unknown_figure, unknown_figure, std::move(model)});
+  round_report figures;
+  figures.round = last_evaluated_ = result_.rounds;
+  // Nodes may be a round apart, which says nothing about the finished rounds.
+  const bool differed = models_differed_;
+  judge_models(figures, latest);
+  models_differed_ = differed;
+  if (!plan_->evaluate || !std::isnan(result_.loss)) return;
+  const auto judged = plan_->evaluate(result_.model);
+  result_.loss = judged.loss;
+  result_.accuracy = judged.accuracy;
 }
 
 std::shared_ptr<const checkpoint> progress::take_checkpoint() {

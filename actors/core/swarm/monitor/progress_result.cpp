@@ -125,13 +125,7 @@ void progress::conclude(judged_round judged, std::vector<round_report>& closed) 
   if (!stopped()) check_failures(r);
   if (!stopped() && report.round == plan_->last_round()) stopped_by_ = stop_reason::rounds_done;
   if (term_ && !stopped()) agreement_->replicate(report.round, best_, in_vain_);
-  // Nothing resumes from the last round, so that checkpoint waits for the agreement.
-  owes_last_checkpoint_ = agreement_ && plan_->options.checkpoint.automatic &&
-                          plan_->keeps_every_round() && report.round == plan_->options.rounds.max;
-  if (plan_->checkpointed({report.round}) && !owes_last_checkpoint_)
-    assemble_checkpoint({report.round});
-  if (plan_->saves_on_stop && report.round < plan_->options.rounds.max)
-    saved_.forget_before({report.round});
+  save_if_due({report.round});
   closed.push_back(std::move(report));
 }
 
