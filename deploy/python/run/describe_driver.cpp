@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <numeric>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -62,6 +63,39 @@ std::string value_of_key(const swarm_options& options, const char* path) {
   return deploy::find_key(path)->write(options).value_or("");
 }
 
+/// The first setting with which a round's result is not the exact mean of all nodes' updates,
+/// weighted by their examples; or empty.
+std::string obstacle_to_exact_mean(const swarm_options& options) {
+  const auto& how = options.aggregation;
+  const auto& exchange = options.exchange;
+  const auto* plain = std::get_if<server::plain>(&options.server.step);
+  const bool all_hear_all = std::holds_alternative<topology::star>(options.topology) ||
+                            std::holds_alternative<topology::mesh>(options.topology) ||
+                            std::holds_alternative<topology::hierarchical>(options.topology);
+  if (!all_hear_all && options.nodes > 1) return "topology.kind";
+  if (options.rounds.mode != round_mode::synchronous) return "rounds.mode";
+  if (options.rounds.sample < 1) return "rounds.sample";
+  if (options.rounds.quorum < 1) return "rounds.quorum";
+  if (!std::holds_alternative<rule::mean>(how.rule)) return "aggregation.rule";
+  if (!how.before.empty()) return "aggregation.before";
+  if (!how.changes.empty()) return "aggregation.changes";
+  if (how.keeps_reputations()) return "aggregation.reputation";
+  if (how.by_loss.drop > 0) return "aggregation.by_loss";
+  if (!how.weights.samples) return "aggregation.weights.samples";
+  if (plain == nullptr) return "server.kind";
+  if (plain->learning_rate != 1) return "server.learning_rate";
+  if (exchange.fragments > 1) return "exchange.fragments";
+  if (exchange.overlap) return "exchange.overlap";
+  if (exchange.compression != "none") return "exchange.compression";
+  if (exchange.compression_down != "auto" && exchange.compression_down != "none")
+    return "exchange.compression_down";
+  if (!options.hosts.list.empty() && options.hosts.compression != "none")
+    return "hosts.compression";
+  if (options.privacy.enabled()) return "privacy.epsilon";
+  if (options.secure_aggregation.enabled) return "secure_aggregation.enabled";
+  return {};
+}
+
 }  // namespace
 
 bool has_model_section(const deploy::swarm_file& file) {
@@ -103,6 +137,7 @@ object description_of(const deploy::swarm_file& file, const std::string& host) {
   out.set("topology", value_of_key(options, "topology.kind"));
   out.set("byzantine", aggregation::byzantine_max(options.aggregation.rule));
   out.set("weighs_examples", options.aggregation.weights.samples);
+  out.set("obstacle_to_exact_mean", obstacle_to_exact_mean(options));
   out.set("script", options.script.enabled());
   out.set("alone", options.evaluation.alone);
   const auto how = optimizers::local_optimizer(options.strategy);
