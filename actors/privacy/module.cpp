@@ -19,7 +19,9 @@ void report_privacy(const plan& run, round_report& report, std::optional<stop_re
   const auto refusal = run.privacy->refusal();
   if (!refusal) return;
   const bool spent = refusal->cause == optimizers::ledger_error::kind::over_budget;
-  if (!spent) stop = stop_reason::node_failed;
+  // The others wait for a host that is interrupted. Its own result still says that it has failed.
+  if (!spent) stop = run.heals() ? stop_reason::interrupted : stop_reason::node_failed;
+  if (!spent && run.heals()) run.presence->cannot_write = true;
   if (spent && !run.privacy->outlasts_budget()) stop = stop_reason::privacy_budget;
 }
 

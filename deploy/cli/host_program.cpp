@@ -7,6 +7,7 @@
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/cli/run_command.hpp"
+#include "deploy/cli/run_folder.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/program.hpp"
 #include "deploy/library/training.hpp"
@@ -27,6 +28,10 @@ struct host_command {
     if (a.threads > 0) run.threads(a.threads);
     auto& wishes = run.wishes_;
     wishes.restart_if_changed = a.restart_if_changed;
+    wishes.restart = a.restart;
+    const auto folder = claim_folder_of_run(a, run.options());
+    if (!folder) throw invalid_swarm("--report", folder.error());
+    wishes.unfinished = *folder;
     wishes.completes_report = a.skip_finished && a.report;
     if (!wishes.on_news) wishes.on_news = news_printer(a);
     wishes.on_event = [own = std::move(wishes.on_event)](const run_event& event) {

@@ -23,6 +23,7 @@
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/cli/process/own_process.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
+#include "deploy/cli/run_folder.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/finished_run.hpp"
 #include "deploy/library/whole_run.hpp"
@@ -185,11 +186,16 @@ std::optional<int> run_with_present_list(run_arguments& a,
   heed_end_signals();
   if (const auto status = a.skip_finished ? skip_if_finished(a, file->options) : std::nullopt)
     return status;
+  const auto folder = claim_folder_of_run(a, file->options);
+  if (!folder) return refuse_flag("--report", folder.error());
   std::unique_ptr<run_observer> others;
   std::optional<whole_run> all;
   try {
     auto wishes = wishes_of(a);
     if (wishes.host) watch_host_list(a, *overrides, change, *wishes.host);
+    wishes.unfinished = *folder;
+    if (*folder) wishes.report = (*folder)->run_folder().string();
+    wishes.restart = a.restart;
     wishes.restart_if_changed = a.restart_if_changed;
     wishes.completes_report = a.skip_finished && a.report;
     wishes.before_list_change = so_far;
@@ -211,6 +217,10 @@ std::optional<int> run_with_present_list(run_arguments& a,
   const auto& input = train(a, all->options(), *all, others.get());
   const auto unwritten = all->write_reputations();
   if (!unwritten.empty()) refuse(unwritten, {run_cause::write_failed});
+  if (all->had_stale_checkpoint() && !asked_to_end()) {
+    a.resume.reset();
+    return std::nullopt;
+  }
   if (change->absent && !input.result.succeeded() && !asked_to_end()) {
     const auto next = read_swarm_file(a.file, *overrides, a.defaults());
     if (next &&
@@ -223,6 +233,7 @@ std::optional<int> run_with_present_list(run_arguments& a,
         refuse(written.error(), {run_cause::write_failed});
       a.host->absent = *std::move(change->absent);
       so_far = std::make_shared<const run_result>(input.result);
+      a.restart = false;
       a.resume.reset();  // `checkpoint.automatic` finds the latest
       return std::nullopt;
     }
@@ -313,7 +324,8 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
   command
       .add_option("--report", a.report,
                   "Write `run.json`, `rounds.csv`, `audit.jsonl`, `report.html`, the model or "
-                  "objective, an audit log and a signed manifest to this folder")
+                  "objective, an audit log and a signed manifest to this folder. Default of "
+                  "`starling run`: a new folder below `runs/`, or the one of its unfinished run")
       ->type_name("DIR");
   command
       .add_option("--metrics", a.metrics,
@@ -322,7 +334,7 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
       ->type_name("HOST:PORT");
   command
       .add_option("--resume", a.resume,
-                  "Resume from a checkpoint of the same swarm. See the key `checkpoint.every`")
+                  "Resume from this checkpoint of the same swarm, instead of the run's own")
       ->type_name("FILE");
   command
       .add_option("--start-from", a.start_from,
@@ -344,8 +356,12 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
       "Exit immediately with status 0 if the `--report` folder, or else the `--resume` "
       "checkpoint shows that this run has already finished, with the same script and data");
   command.add_flag("--restart-if-changed", a.restart_if_changed,
-                   "Start a new run if the `--resume` checkpoint has other settings, instead of "
-                   "exiting with status 2");
+                   "Start a new run if the checkpoint has settings that a run cannot change, "
+                   "instead of exiting with status 2");
+  command
+      .add_flag("--restart", a.restart,
+                "Start a new run although an unfinished one exists. Its checkpoint is kept")
+      ->excludes("--resume");
   command.add_flag("--exit-zero-on-stop", a.exit_zero_on_stop,
                    "Exit with status 0 instead of 1 when a signal stops the run. Use this under a "
                    "service manager");
@@ -366,6 +382,8 @@ void add_run(CLI::App& program, int& status) {
   auto a = std::make_shared<run_arguments>();
   add_run_flags(*command, *a);
   add_rehearsal_flag(*command, a->script);
+  command->add_flag("--no-report", a->no_report, "Leave no run folder, and so no model")
+      ->excludes("--report");
   command
       ->add_option("--key", a->signing_key,
                    "Sign the `--report` folder with this private key file, created by `starling "

@@ -36,6 +36,8 @@ struct run_arguments {
   checkpoint_pace checkpoints = checkpoint_pace::blocking;
   script_flags script{};
   bool is_plan = false;  ///< A site has written `file` from a plan that its steward has seen.
+  bool restart = false;
+  bool no_report = false;
 
   [[nodiscard]] default_set defaults() const {
     return is_plan ? default_set::stored : default_set::current;

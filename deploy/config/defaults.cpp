@@ -95,8 +95,12 @@ bool is_large_plain_star(const swarm_options& o, swarm_use use) {
          o.population.move.empty() && std::ranges::all_of(o.hosts.list, is_plain);
 }
 
-bool may_save_by_itself(const swarm_options& o, swarm_use use) {
+/// Release 0.5.0 saved fewer runs, and a server has stored the hash of their values.
+bool saves_state(const swarm_options& o, swarm_use use) {
   const auto& c = o.checkpoint;
+  // All sites of a program, and all stages of a split model, save the rounds of `checkpoint.every`.
+  if (o.defaults.set == default_set::current)
+    return use.has_rounds && !o.program.enabled() && (!o.split.enabled() || c.every > 0);
   const bool is_sealed = !c.key.empty() || !c.passphrase.empty() || o.compliance.encrypt;
   if (o.has_shared_search() && !c.path.empty()) return true;
   return has_rounds_between_hosts(o, use) && (is_sealed || !o.privacy.protects_members());
@@ -244,9 +248,8 @@ constexpr std::array default_rows{
     default_row{"hosts.return_within", "24h", waits_for_hosts, "With `hosts.list`"},
     default_row{"hosts.continue_with", "majority", has_majority_rule,
                 "Between hosts, and for a split model"},
-    default_row{"checkpoint.automatic", "true", may_save_by_itself,
-                "Between hosts, and in a shared search with `checkpoint.path`; with member-level "
-                "privacy only if checkpoints are sealed"},
+    default_row{"checkpoint.automatic", "true", saves_state,
+                "Except in a federated program, and in a split model without `checkpoint.every`"},
     default_row{"topology.neighbours", "10", is_large_gossip,
                 "In push gossip with a fanout of up to 6 on more than 16 hosts that all have "
                 "nodes, without guests, a membership, `hosts.peers_max` or `population.move`"},

@@ -265,6 +265,7 @@ std::shared_ptr<actors::host_settings> settings_from_flags(const host_flags& fla
   settings->shared_classes = flags.shared_classes;
   settings->said = flags.said;
   settings->expects_restart = flags.expects_restart;
+  settings->on_stale_checkpoint = flags.on_stale_checkpoint;
   settings->finished_runs = flags.finished_runs;
   if (auto agreed = messages::decode<messages::notices>(flags.notices); agreed && agreed->settled)
     settings->notices = std::make_shared<const messages::notices>(*std::move(agreed));

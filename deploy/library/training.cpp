@@ -79,7 +79,10 @@ training& training::collect_metrics(std::shared_ptr<metrics_collector> into) & {
 training& training::checkpoint(std::filesystem::path file, std::uint64_t every,
                                std::filesystem::path key) & {
   deploy::mark_section_stated(options_, "checkpoint");
-  options_.checkpoint = {every, std::move(file), std::move(key), {}};
+  options_.checkpoint = {.every = every,
+                         .path = std::move(file),
+                         .key = std::move(key),
+                         .interval = options_.checkpoint.interval};
   return *this;
 }
 training& training::resume(std::filesystem::path from) & {

@@ -33,11 +33,13 @@
 #include "deploy/library/model_record.hpp"
 #include "deploy/library/start_point.hpp"
 #include "deploy/library/starting_model.hpp"
+#include "deploy/library/state/changed_settings.hpp"
 #include "deploy/library/state/checkpoint_writer_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/interim_models.hpp"
 #include "deploy/library/state/reputation_file.hpp"
+#include "deploy/library/state/unfinished_folder_driver.hpp"
 #include "deploy/library/state/unfinished_run.hpp"
 #include "deploy/library/stored_reader.hpp"
 #include "deploy/report/diagnosis/agent_warnings.hpp"
@@ -143,6 +145,18 @@ void add_earlier_rounds(const run_result& earlier, run_result& into) {
   }
 }
 
+/// A run that saves by itself, and names no place for that, does so in its folder.
+swarm_options with_checkpoint_place(swarm_options options, swarm_use use,
+                                    const run_wishes& wishes) {
+  if (!wishes.unfinished) return options;
+  apply_defaults(options, use);
+  auto& saving = options.checkpoint;
+  if (saving.automatic && saving.every == 0 && saving.path.empty())
+    saving.path = wishes.unfinished->checkpoint();
+  wishes.unfinished->saves_to(saving.path);
+  return options;
+}
+
 /// The options with what `--start-from` brings along.
 swarm_options with_start(swarm_options options, const actors::plug_ins& own,
                          const run_wishes& wishes) {
@@ -163,9 +177,11 @@ swarm_options with_start(swarm_options options, const actors::plug_ins& own,
 
 whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wishes)
     : is_new_with_current_defaults_(options.defaults.set == default_set::current),
-      options_(as_begun(
-          with_start(std::move(options), own, wishes), use_of_swarm(own),
-          {wishes.resume, wishes.host ? wishes.host->name : "", wishes.restart_if_changed})),
+      options_(as_begun(with_checkpoint_place(with_start(std::move(options), own, wishes),
+                                              use_of_swarm(own), wishes),
+                        use_of_swarm(own),
+                        {wishes.resume, wishes.host ? wishes.host->name : "",
+                         wishes.restart_if_changed, wishes.restart})),
       wishes_(std::move(wishes)),
       key_(checked_key_of(options_, wishes_.report.has_value())),
       checkpoints_(usable_store(options_)) {
@@ -189,7 +205,8 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
   try {
     // After the report's folder has been made, for the checkpoint may lie in it.
     const auto why = checkpoints_.writes() ? checkpoints_.try_out() : std::string();
-    if (!why.empty()) throw invalid_swarm("checkpoint.path", why);
+    // A run that is under way goes on with a full disk, also under a new list of hosts.
+    if (!why.empty() && !wishes_.before_list_change) throw invalid_swarm("checkpoint.path", why);
     if (!options_.program.enabled() && (wishes_.report || checkpoints_.writes() || wishes_.resume))
       fingerprints_ = fingerprint_inputs(options_, files_of_process(wishes_));
     if (options_.program.enabled() || own.program) {
@@ -217,7 +234,7 @@ void whole_run::prepare_training(actors::plug_ins own) {
   own = plug_ins_for(options_, std::move(own));
   modules().before_preparing(options_, wishes_, own);
   const auto& with_warning = actors::modules().warning_of_unsaved_state;
-  if (with_warning && own.strategies && (checkpoints_.writes() || wishes_.resume)) {
+  if (with_warning && own.strategies && (options_.checkpoint.every > 0 || wishes_.resume)) {
     own.strategies = with_warning(std::move(own.strategies), [this](const auto& text) {
       tell(run_news::kind::warning, text, {run_cause::code_warning});
     });
@@ -422,9 +439,9 @@ const report_input& whole_run::run(actors::run_settings settings) {
     };
   }
   settings.on_result = [&](run_result& result) {
-    mark_finished(result);
     if (const auto& earlier = wishes_.before_list_change) add_earlier_rounds(*earlier, result);
     complete(std::move(result), external != nullptr);
+    mark_finished(input_.result);
   };
   if (auto saved = actors::result_in_checkpoint(ready_.run)) {
     settings.on_result(*saved);
@@ -432,6 +449,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
     actors::run_in_process(std::move(ready_.run), settings);
   }
   for (const auto& service : services_) service->after_run(input_.result);
+  if (had_stale_checkpoint()) set_stale_checkpoint_aside();
   return input_;
 }
 
@@ -509,6 +527,7 @@ void whole_run::add_files_beside_model() {
   }
   if (auto text = fingerprints_.text(); wishes_.report && !text.empty())
     input_.beside_model[fingerprints_file] = std::move(text);
+  if (wishes_.report && !changes_.empty()) input_.beside_model[changes_file] = changes_;
   if (wishes_.report && wishes_.report_files) {
     for (auto& [name, bytes] : wishes_.report_files(result))
       input_.beside_model[name] = std::move(bytes);
@@ -538,6 +557,7 @@ messages::result<std::filesystem::path, std::string> whole_run::write_folder() c
   }
   if (!recorder_) return messages::failure{"there is no report before the run"};
   auto page = recorder_->write_files(input_);
+  if (page && wishes_.unfinished) wishes_.unfinished->release(!is_run_over(input_.result));
   auto problem = page ? recorder_->sign_directory() : std::string();
   if (!problem.empty()) return messages::failure{std::move(problem)};
   return page;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <filesystem>
 #include <memory>
 #include <string>
@@ -10,6 +11,7 @@
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/service/registry.hpp"
 #include "deploy/library/state/checkpoint_news.hpp"
@@ -75,6 +77,9 @@ class whole_run {
   messages::result<std::filesystem::path, std::string> write_report() const;
   /// Writes the result as JSON, encrypted where the run's files are.
   messages::result<std::filesystem::path, std::string> write_json() const;
+  /// After `run`: the other hosts had finished the run that this one continued. Its checkpoint has
+  /// been set aside, so the next start joins their next run.
+  [[nodiscard]] bool had_stale_checkpoint() const { return *is_stale_; }
   [[nodiscard]] bool encrypts() const { return key_ != nullptr; }
 
  private:
@@ -107,6 +112,12 @@ class whole_run {
   [[nodiscard]] std::string compare_inputs(const actors::checkpoint& saved) const;
   /// With `checkpoint.automatic`: resumes from `checkpoint.path` if that run is unfinished.
   void find_own_checkpoint();
+  /// Throws: invalid_swarm, if `checkpoint.path` holds an unfinished run of other settings.
+  void reject_other_unfinished_run() const;
+  /// Reads `wishes_.resume`, whose adjustable keys may differ.
+  [[nodiscard]] messages::result<actors::checkpoint, std::string> read_resumed(data_names& recorded,
+                                                                               swarm_use use);
+  void set_stale_checkpoint_aside() const;
   void mark_finished(const run_result& result) const;
   void read_reputations();
   /// After this `input_` must not change: the audit log has the hashes of its files.
@@ -146,6 +157,8 @@ class whole_run {
   std::shared_ptr<rejected_hosts> rejected_;
   std::size_t warned_before_ = 0;
   input_fingerprints fingerprints_;
+  std::shared_ptr<std::atomic<bool>> is_stale_ = std::make_shared<std::atomic<bool>>(false);
+  std::string changes_;  ///< Of the settings since the run began, as lines.
   run_state state_{options_, wishes_, ready_, input_};
   std::vector<std::unique_ptr<run_service>> services_;
   std::shared_ptr<checkpoint_writer> writer_;  ///< Last, because its thread uses the others.

@@ -32,6 +32,13 @@ override_value requested_override(const std::string& path, const web_json& value
   return {path, value.is_string() ? value.get<std::string>() : as_text(value), "set " + path};
 }
 
+/// The place is no part of the configuration whose hash a server stores, unless `every` is set.
+swarm_options saving_in(swarm_options options, const std::filesystem::path& folder) {
+  if (options.checkpoint.automatic && options.checkpoint.path.empty())
+    options.checkpoint.path = folder / "checkpoint";
+  return options;
+}
+
 /// The round of the checkpoint at this swarm's path, if the training can go on from it.
 std::optional<std::uint64_t> resumable_round(const swarm_options& given) {
   const auto options = as_begun(given, {}, {.resume = given.checkpoint.path});
@@ -87,7 +94,7 @@ void training_desk::resume() {
   const auto last = training_record::read(what_.folder, own.options);
   const auto file = read_file(last.set);
   if (last.finished && serve_finished(file.options)) return;
-  const auto round = resumable_round(file.options);
+  const auto round = resumable_round(saving_in(file.options, what_.folder));
   if (!round) return launch(own, {configuration}, false);
   tell(run_news::kind::remark,
        "resumes its training after round " + std::to_string(*round) +
@@ -111,12 +118,14 @@ void training_desk::launch(const swarm_file& file, training_record record, bool 
   wishes.on_model = [this](const messages::tensor& model) { site_.has_model(model); };
   wishes.report = what_.folder.string();
   wishes.unlisted_files = {"training.json"};
-  if (resumes) wishes.resume = file.options.checkpoint.path;
+  const auto options = saving_in(file.options, what_.folder);
+  if (resumes) wishes.resume = options.checkpoint.path;
+  wishes.restart = !resumes;
   std::error_code reported_below;
   std::filesystem::create_directories(what_.folder, reported_below);
   std::unique_ptr<whole_run> all;
   try {
-    all = std::make_unique<whole_run>(file.options, actors::plug_ins(), std::move(wishes));
+    all = std::make_unique<whole_run>(options, actors::plug_ins(), std::move(wishes));
   } catch (const invalid_swarm& e) {
     throw http_error(400, "invalid", to_string(error_at(file, e.key(), e.what())));
   }

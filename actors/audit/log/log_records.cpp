@@ -48,6 +48,7 @@ log_record start_record(const run_start& start) {
   out["first_round"] = start.first_round;
   if (!start.resumed_from.empty()) out["resumed_from"] = start.resumed_from;
   if (!start.started_from.empty()) out["started_from"] = start.started_from;
+  if (!start.changes.empty()) out["changes"] = start.changes;
   if (start.seeded_noise) out["not_private"] = "the noise follows from the seed";
   out["configuration"] = start.configuration;
   return record_of("start", out);

@@ -38,6 +38,7 @@ struct run_start {
   std::string resumed_from{};
   std::string started_from{};
   bool seeded_noise = false;
+  std::string changes{};  ///< Of the settings since the checkpoint, as lines.
 };
 log_record start_record(const run_start& start);
 

@@ -122,9 +122,8 @@ void restore_attack(plan& run) {
 void record_data(plan& run, const optimizers::dataset& train) {
   const auto& o = run.options;
   if (!o.checkpoint.enabled() && !run.resumed) return;
-  const bool sealed =
-      !o.checkpoint.key.empty() || !o.checkpoint.passphrase.empty() || o.compliance.encrypt;
-  if (o.privacy.enabled() && !sealed) return;  // a fingerprint would confirm a guess of the rows
+  // A fingerprint would confirm a guess of the rows.
+  if (o.privacy.enabled() && !o.seals_checkpoints()) return;
   const auto fingerprint = [](const auto& values) {
     return messages::to_hex(messages::blake3(std::as_bytes(std::span(values))));
   };

@@ -204,15 +204,6 @@ void reject_for_members(std::vector<incompatibility>& rows) {
                   "the personal models would get no noise",
                   "remove them, or use privacy.unit: row",
                   advise_what_works});
-  rows.push_back({member_privacy,
-                  {"checkpoint.every without checkpoint.key or checkpoint.passphrase",
-                   [](facts f) {
-                     const auto& c = f.options.checkpoint;
-                     return c.enabled() && c.key.empty() && c.passphrase.empty() &&
-                            !f.options.compliance.encrypt && !f.options.privacy.danger_seeded_noise;
-                   }},
-                  "a checkpoint holds the nodes' state without noise",
-                  "seal it with a key or a passphrase"});
 }
 
 }  // namespace

@@ -111,8 +111,7 @@ memory_estimate estimate_memory(const plan& run, const workload& sizes,
   memory.activations = whole_bytes(training.activations);
   if (options.checkpoint.enabled()) {
     double saved = copies.saved * update + state;
-    if (options.checkpoint.key.empty() && options.checkpoint.passphrase.empty() &&
-        !options.compliance.encrypt) {
+    if (!options.seals_checkpoints()) {
       const double of_aggregation = ((load.root ? 1 : 0) + copies.server_state) * update;
       saved = std::min(saved, of_aggregation + load.nodes * optimizers::state::in_memory_max);
     }

@@ -60,10 +60,10 @@ std::shared_ptr<handover> prepare_growth(swarm_options options, plug_ins own) {
   require_memory_for_nodes(options);
   own.resumed.reset();
   // With checkpoints, `prepare` would make a second strategy for a node that is at work.
-  const auto every = std::exchange(options.checkpoint.every, 0);
+  auto saving = std::exchange(options.checkpoint, {});
   auto to = std::make_shared<handover>();
   to->next = prepare(std::move(options), std::move(own));
-  to->next.run.options.checkpoint.every = every;
+  to->next.run.options.checkpoint = std::move(saving);
   to->keeps_states = !to->next.data.train;
   require_memory_for_round(to->next.run);
   return to;

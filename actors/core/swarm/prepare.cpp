@@ -408,7 +408,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   run.starts_trained = own.start_notes.has_value();
   run.resumed = std::move(own.resumed);
   if (out.data.train) record_data(run, *out.data.train);
-  check_state(run);
+  check_state(run, own);
   prepare_resume(run);
   run.live.gate->begun({run.rounds_before()});
   return out;

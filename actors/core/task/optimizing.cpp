@@ -24,23 +24,25 @@ void choose_best(swarm_options& o, const plug_ins& own) {
 }
 
 /// Only what a strategy can write down can be gone on with, or move.
-void check_state(const plan& run) {
-  const auto& o = run.options;
-  const char* const key = run.resumed                  ? "--resume"
-                          : o.checkpoint.every > 0     ? "checkpoint.every"
-                          : o.checkpoint.enabled()     ? "checkpoint.automatic"
-                          : !o.population.move.empty() ? "population.move"
-                                                       : nullptr;
-  if (key == nullptr) return;
-  optimizers::state s;
+void check_state(plan& run, const plug_ins& own) {
+  auto& o = run.options;
+  const char* key = nullptr;
+  if (!o.population.move.empty()) key = "population.move";
+  if (o.checkpoint.enabled() && o.checkpoint.automatic.is_stated()) key = "checkpoint.automatic";
+  if (o.checkpoint.every > 0) key = "checkpoint.every";
+  if (run.resumed) key = "--resume";
+  if (key == nullptr && !o.checkpoint.enabled()) return;
+  const auto cannot_save = [&](const std::string& what) {
+    const auto why = what + " cannot save its state, unlike the built-in ones";
+    if (key != nullptr) throw invalid_swarm(key, why);
+    o.checkpoint.automatic.value() = false;
+  };
   // An external member always can; it is not started for a node that may live on another host.
-  if (!run.external && !run.strategies(node_id{0})->exchange(s)) {
-    throw invalid_swarm(key, "this strategy cannot save its state, unlike the built-in ones");
-  }
+  const bool is_in_doubt = key != nullptr || own.strategies || own.learner || own.population;
+  if (optimizers::state s; is_in_doubt && !run.external && !run.strategies(node_id{0})->exchange(s))
+    cannot_save("this strategy");
   const auto rule = run.live.rules->at(round_number{1})->make();
-  if (!rule->memory()) {
-    throw invalid_swarm(key, "the rule cannot save its state, unlike the built-in ones");
-  }
+  if (!rule->memory()) cannot_save("the rule");
 }
 
 void check_adaptive(const plan& run) {

@@ -16,7 +16,7 @@ void choose_best(swarm_options& o, const plug_ins& own);
 void add_searchers(prepared& out, const plug_ins& own);
 
 /// Only what a strategy can write down can be gone on with, or move. Throws: invalid_swarm.
-void check_state(const plan& run);
+void check_state(plan& run, const plug_ins& own);
 
 /// Checks the settings that adaptive gossip needs, as `prepare` does. Throws: invalid_swarm.
 void check_adaptive(const plan& run);

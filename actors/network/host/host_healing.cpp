@@ -109,6 +109,24 @@ bool host_healing::take_list_change() {
   return true;
 }
 
+/// Half of the hosts that this one speaks with must say so, and more than may lie.
+bool host_healing::take_stale_checkpoint() {
+  const std::size_t finished = plan_->presence->have_finished;
+  if (finished == 0 || is_stale_ || !plan_->resumed || !settings_->on_stale_checkpoint)
+    return false;
+  std::size_t others = 0;
+  for (std::size_t host = 0; host < plan_->home->hosts(); ++host) {
+    if (host != here_ && plan_->home->speaks_with(host) &&
+        !plan_->options.hosts.list[host].is_seat())
+      ++others;
+  }
+  const bool may_be_lies = finished < others && finished <= plan_->liars_tolerated({1});
+  if (2 * finished < others || may_be_lies) return false;
+  is_stale_ = true;
+  settings_->on_stale_checkpoint();
+  return true;
+}
+
 bool host_healing::place_aggregators() {
   const auto& home = *plan_->home;
   if (std::exchange(root_, home.root()) != root_) moved_.clear();

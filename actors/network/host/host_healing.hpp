@@ -35,6 +35,8 @@ class host_healing {
   bool place_aggregators();
   /// True once, when the run is to be interrupted for a new list.
   bool take_list_change();
+  /// True once: the run is to be interrupted, because the other hosts have finished it.
+  bool take_stale_checkpoint();
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
 
  private:
@@ -55,6 +57,7 @@ class host_healing {
   std::size_t root_;  ///< Whose `moved_` is in force.
   std::vector<std::uint32_t> moved_;
   bool must_call_again_ = false;
+  bool is_stale_ = false;
   bool ran_earlier_list_;
   bool follows_earlier_list_;
   std::shared_ptr<const host_lists> stored_;

@@ -359,7 +359,8 @@ void host_session::heal() {
   const bool has_root_ended = ended_root_ && !others_.gone(*ended_root_);
   const bool is_ending = (last_closed_ == plan_->last_round() || has_root_ended) &&
                          io_->now() < enough_at_ + plan_->options.hosts.finish_within;
-  if (!is_ending && healing_.take_list_change()) return io_->interrupt();
+  if ((!is_ending && healing_.take_list_change()) || healing_.take_stale_checkpoint())
+    return io_->interrupt();
   const bool waits = others_.held() || others_.waits_above();
   if (!std::exchange(was_waiting_, waits) && waits)
     io_->to_monitor({options_.here, host_event::kind::waiting});

@@ -68,24 +68,32 @@ void add_population(std::vector<key>& all) {
   all.push_back(make_key({"population.move", set_by::request, hold::on_resume, scope::training},
                          moves(), "Particles that migrate to another node, with all their state.",
                          [](auto& o) { return &o.population.move; }));
-  all.push_back(make_key({"checkpoint.every", set_by::anybody, hold::free, scope::programs_too},
-                         whole<std::uint64_t>(0, count_max),
-                         "The number of rounds between checkpoints. 0 disables checkpoints.",
-                         [](auto& o) { return &o.checkpoint.every; }));
+  all.push_back(
+      make_key({"checkpoint.every", set_by::anybody, hold::free, scope::programs_too},
+               whole<std::uint64_t>(0, count_max),
+               "The number of rounds between checkpoints, besides those of `automatic`. 0: none.",
+               [](auto& o) { return &o.checkpoint.every; }));
   all.push_back(make_key({"checkpoint.path", set_by::file, hold::free, scope::programs_too},
                          path(true),
-                         "The file that holds the latest checkpoint, for `starling run --resume`.",
+                         "The file that holds the latest checkpoint. Without it and `every`, "
+                         "`starling run` and `starling node` save in their run folder.",
                          [](auto& o) { return &o.checkpoint.path; }));
-  all.push_back(make_key({"checkpoint.automatic", set_by::file, hold::free, scope::training},
-                         flag(),
-                         "With `path`: write a checkpoint when the run is stopped or has to wait "
-                         "for other hosts, also without `every`, and resume an unfinished run from "
-                         "it without `--resume`.",
-                         [](auto& o) { return value_in(o.checkpoint.automatic); }));
+  all.push_back(
+      make_key({"checkpoint.automatic", set_by::file, hold::free, scope::training}, flag(),
+               "Write a checkpoint by time, when the run is stopped, and when it has to wait for "
+               "other hosts. Continue an unfinished run from it without `--resume`.",
+               [](auto& o) { return value_in(o.checkpoint.automatic); }));
+  all.push_back(
+      make_key({"checkpoint.interval", set_by::request, hold::free, scope::training},
+               duration(std::chrono::microseconds(0)),
+               "The time between the checkpoints of `automatic`. It grows where saving would take "
+               "more than 2 % of the time. A private run saves as often as 10 % allows.",
+               [](auto& o) { return &o.checkpoint.interval; }));
   all.push_back(make_key({"checkpoint.key", set_by::file, hold::free, scope::programs_too},
                          path(true),
                          "The key file that encrypts the checkpoint, created by `starling keygen "
-                         "--checkpoint`. If empty, no key is used.",
+                         "--checkpoint`. If empty, a run with member-level privacy creates "
+                         "`PATH.key`, and others use no key.",
                          [](auto& o) { return &o.checkpoint.key; }));
   all.push_back(make_key({"checkpoint.passphrase", set_by::file, hold::free, scope::programs_too},
                          path(true),

@@ -103,8 +103,7 @@ class swarm_adapter {
       return messages::failure{error_at(file_, fault->key, fault->message)};
     if (!saves(made.options))
       made.warnings.emplace_back(
-          "the hosts save nothing, so a restart begins anew; set "
-          "checkpoint.every, and checkpoint.key with member-level privacy");
+          "the hosts save nothing, so a restart begins anew; set checkpoint.every");
     return made;
   }
 

@@ -37,8 +37,8 @@ std::string add_included(const fs::path& script, const fs::path& named, std::set
 
 bool is_name_of_host_file(const fs::path& name) {
   const auto first = name.begin()->string();
-  return first == "report" || first == "checkpoint" || first == "node.log" ||
-         std::ranges::count(beside_hosts, first) > 0 ||
+  return first == "report" || first == "checkpoint" || first == "checkpoint.key" ||
+         first == "node.log" || std::ranges::count(beside_hosts, first) > 0 ||
          std::ranges::any_of(host_files, [&](const host_file& one) { return first == one.name; });
 }
 

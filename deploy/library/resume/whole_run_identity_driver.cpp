@@ -9,6 +9,7 @@
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/task/held_out_rule.hpp"
+#include "deploy/library/state/changed_settings.hpp"
 #include "deploy/library/state/model_fingerprints.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/state/unfinished_run.hpp"
@@ -69,6 +70,8 @@ void whole_run::identify_run() {
         actors::own_nodes_text(options_, wishes_.host->name);
   if (options_.defaults.set == default_set::current)
     run.checkpoint_notes[current_defaults_note] = "yes";
+  run.checkpoint_notes[rounds_max_note] = std::to_string(options_.rounds.max);
+  if (!changes_.empty()) run.checkpoint_notes[changes_note] = changes_;
   run.checkpoint_notes["settings"] = actors::to_lines(trajectory_settings(options_));
   run.agreement = std::make_shared<const actors::agreement_terms>(std::move(terms));
   if (run.privacy) add_service(modules().forecast_privacy);

@@ -1,4 +1,7 @@
+#include <algorithm>
+#include <format>
 #include <span>
+#include <sstream>
 #include <system_error>
 #include <utility>
 #include <variant>
@@ -13,14 +16,17 @@
 #include "actors/core/task/held_out_rule.hpp"
 #include "deploy/config/table_defaults.hpp"
 #include "deploy/library/service/registry.hpp"
+#include "deploy/library/state/changed_settings.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/model_fingerprints.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
+#include "deploy/library/state/unfinished_folder_driver.hpp"
 #include "deploy/library/state/unfinished_run.hpp"
 #include "deploy/library/stored_reader.hpp"
 #include "deploy/library/stored_schema.hpp"
 #include "deploy/library/whole_run.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "deploy/report/run_json.hpp"
 #include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/registry.hpp"
 
@@ -56,7 +62,8 @@ std::optional<earlier_reading> reading_of_checkpoint(const swarm_options& option
   if (optimizers::reader_of(options.data) == reader_version::v3)
     readings.push_back({with_earlier_reader(options, use), ""});
   for (auto& earlier : readings) {
-    const auto store = checkpoint_store::of(earlier.options);
+    auto store = checkpoint_store::of(earlier.options);
+    if (store) store->accept_adjustments();
     if (store && store->read(file)) return std::move(earlier);
   }
   return std::nullopt;
@@ -69,7 +76,69 @@ std::vector<std::byte> notices_in(const actors::checkpoint& saved) {
   return bytes;
 }
 
+/// `with_adjustable`: whether to name the keys that a stopped run may change, too.
+std::string differences_from(const swarm_options& options, const actors::checkpoint& other,
+                             bool with_adjustable = false) {
+  const auto now = trajectory_settings(options);
+  const auto then = actors::settings_in(other.note("settings"));
+  auto keys = actors::differing_keys(now, then);
+  if (!with_adjustable) std::erase_if(keys, is_adjustable);
+  return keys.empty() || then.empty()
+             ? "its model or data"
+             : actors::describe_differences(keys, now, then, "in the checkpoint");
+}
+
+/// A host that saves in its run folder has no list of finished runs but that folder's report.
+std::string run_finished_in(const std::filesystem::path& folder, const swarm_options& options) {
+  const auto text = read_whole(folder / "run.json");
+  if (!text) return {};
+  const auto result = from_json(*text);
+  return result && result->succeeded() ? actors::run_label(result->run_id, options.last_round())
+                                       : std::string();
+}
+
 }  // namespace
+
+void whole_run::reject_other_unfinished_run() const {
+  const auto& path = options_.checkpoint.path;
+  std::error_code missing;
+  if (wishes_.restart_if_changed || !is_regular_file(path, missing)) return;
+  auto lenient = checkpoints_;
+  lenient.accept_any_swarm();
+  const auto other = lenient.read(path);
+  // Earlier releases did not record whether a run in one process had finished.
+  if (!other || !other->notes.contains(rounds_max_note) || has_finished(options_, *other) ||
+      other->host != (wishes_.host ? wishes_.host->name : ""))
+    return;
+  lenient = checkpoints_;
+  lenient.accept_other_sites();
+  lenient.accept_adjustments();
+  const auto why = lenient.read(path) ? std::format("and rounds.max is {}", options_.rounds.max)
+                                      : "which differs in " + differences_from(options_, *other);
+  throw invalid_swarm("checkpoint.path",
+                      std::format("{} holds an unfinished run after round {}, {}; continue it with "
+                                  "its own settings, or begin anew with --restart or by deleting "
+                                  "that file",
+                                  path.string(), other->round.value, why),
+                      {run_cause::other_checkpoint});
+}
+
+messages::result<actors::checkpoint, std::string> whole_run::read_resumed(data_names& recorded,
+                                                                          swarm_use use) {
+  const auto file = wishes_.resume.value_or("");
+  const auto read_now = [&] {
+    auto store = checkpoints_;
+    store.accept_adjustments();
+    return store.read(file, &recorded);
+  };
+  auto read = read_now();
+  auto earlier = read ? std::nullopt : reading_of_checkpoint(options_, use, file);
+  if (!earlier) return read;
+  options_ = std::move(earlier->options);
+  checkpoints_ = checkpoint_store::of(options_).value();
+  tell(run_news::kind::remark, earlier->remark);
+  return read_now();
+}
 
 void whole_run::find_own_checkpoint() {
   const auto& path = options_.checkpoint.path;
@@ -77,10 +146,16 @@ void whole_run::find_own_checkpoint() {
   for (const auto& one : finished_runs(options_)) {
     if (wishes_.host) wishes_.host->finished_runs.push_back(one.label);
   }
-  if (wishes_.resume) return;
+  if (wishes_.host)
+    wishes_.host->on_stale_checkpoint = [is_stale = is_stale_] { *is_stale = true; };
+  if (wishes_.host && wishes_.unfinished) {
+    if (auto label = run_finished_in(wishes_.unfinished->run_folder(), options_); !label.empty())
+      wishes_.host->finished_runs.push_back(std::move(label));
+  }
+  if (wishes_.resume || wishes_.restart) return;
   const auto found =
       unfinished_checkpoint(options_, checkpoints_, wishes_.host ? wishes_.host->name : "");
-  if (!found) return;
+  if (!found) return reject_other_unfinished_run();
   wishes_.resume = path;
   recording_.resumed_from = path.string();
   if (wishes_.before_list_change) return;
@@ -95,10 +170,27 @@ void whole_run::find_own_checkpoint() {
            (has_function ? " if the objective has changed" : ""));
 }
 
+void whole_run::set_stale_checkpoint_aside() const {
+  const auto& path = options_.checkpoint.path;
+  const auto kept = std::format("{}.round-{}-finished-elsewhere", path.string(),
+                                own_.resumed ? own_.resumed->round.value : 0);
+  std::error_code error;
+  std::filesystem::rename(path, kept, error);
+  if (error) {
+    *is_stale_ = false;  // the next start would continue it again
+    return tell(run_news::kind::problem, path.string() + " cannot be set aside: " + error.message(),
+                {run_cause::write_failed});
+  }
+  tell(run_news::kind::warning,
+       "the other hosts have finished this run; its checkpoint is kept as " + kept +
+           ", and this host joins their next run",
+       {run_cause::began_again});
+}
+
 void whole_run::mark_finished(const run_result& result) const {
   constexpr std::size_t runs_max = 1000;
   const auto& path = options_.checkpoint.path;
-  if (!options_.checkpoint.automatic || path.empty() || !result.succeeded()) return;
+  if (!options_.checkpoint.automatic || path.empty() || !is_run_over(result)) return;
   finished_run ended{"-", actors::run_label(result.run_id, options_.last_round())};
   if (std::error_code missing; is_regular_file(path, missing)) {
     auto lenient = checkpoints_;
@@ -120,8 +212,7 @@ void whole_run::mark_finished(const run_result& result) const {
 
 data_names whole_run::resume(actors::plug_ins& own) {
   data_names recorded;
-  if (!options_.program.enabled() && !own.program && !options_.split.enabled())
-    find_own_checkpoint();
+  if (!options_.program.enabled() && !own.program) find_own_checkpoint();
   if (wishes_.start_from && !std::holds_alternative<dataset::csv>(options_.data) &&
       !std::holds_alternative<dataset::digits>(options_.data))
     options_.held_out = actors::held_out_of_model(modules().notes_of_model(*wishes_.start_from));
@@ -132,35 +223,29 @@ data_names whole_run::resume(actors::plug_ins& own) {
                             " is a folder (accepted: the file of checkpoint.path); to train on "
                             "from the model of a run folder, use --start-from");
   }
-  auto read = checkpoints_.read(*wishes_.resume, &recorded);
-  if (auto earlier = read ? std::nullopt
-                          : reading_of_checkpoint(options_, use_of_swarm(own), *wishes_.resume)) {
-    options_ = std::move(earlier->options);
-    checkpoints_ = checkpoint_store::of(options_).value();
-    read = checkpoints_.read(*wishes_.resume, &recorded);
-    tell(run_news::kind::remark, earlier->remark);
-  }
-  const auto differences = [this](const actors::checkpoint& other) {
-    const auto now = trajectory_settings(options_);
-    const auto then = actors::settings_in(other.note("settings"));
-    const auto keys = actors::differing_keys(now, then);
-    return keys.empty() || then.empty()
-               ? "its model or data"
-               : actors::describe_differences(keys, now, then, "in the checkpoint");
-  };
+  auto read = read_resumed(recorded, use_of_swarm(own));
   auto lenient = checkpoints_;
   if (!read) {
     lenient.accept_other_sites();
+    lenient.accept_adjustments();
     read = lenient.read(*wishes_.resume, &recorded);
     if (read && !move_to_other_hosts(*read, options_, wishes_))
-      read->notes[actors::changed_sites_note] = "the sites differ in " + differences(*read);
+      read->notes[actors::changed_sites_note] =
+          "the sites differ in " + differences_from(options_, *read);
   }
   std::string change;  // why the checkpoint is intact, and still cannot be continued
   if (!read) {
     lenient.accept_any_swarm();
     if (const auto other = lenient.read(*wishes_.resume))
       change = wishes_.resume->string() + " belongs to another swarm, which differs in " +
-               differences(*other);
+               differences_from(options_, *other);
+  } else if (has_adjustments(options_, *read) &&
+             (read->round.value >= options_.rounds.max ||
+              (wishes_.restart_if_changed && has_finished(options_, *read)))) {
+    change = wishes_.resume->string() + " belongs to a finished run, which differs in " +
+             differences_from(options_, *read, true);
+    if (!wishes_.restart_if_changed)
+      throw invalid_swarm("--resume", change, {run_cause::other_checkpoint});
   } else if (read->round.value >= options_.rounds.max) {
     change = read->note(actors::changed_sites_note);
   }
@@ -191,6 +276,16 @@ data_names whole_run::resume(actors::plug_ins& own) {
 
 void whole_run::continue_from(actors::checkpoint saved, const data_names& recorded,
                               actors::plug_ins& own) {
+  if (keep_scaled_decay(options_, saved)) {
+    checkpoints_ = checkpoint_store::of(options_).value();
+    checkpoints_.stream_states(options_);
+  }
+  const auto changes = changes_since(options_, saved);
+  std::istringstream lines(changes);
+  for (std::string line; std::getline(lines, line);)
+    tell(run_news::kind::remark, "changed " + line);
+  recording_.changes = changes;
+  changes_ = saved.note(changes_note) + changes;
   tell(run_news::kind::warning, actors::restore_radius(options_.aggregation, &saved),
        {run_cause::ignored_setting, "aggregation.radius"});
   if (wishes_.host && !actors::has_revised_rules(saved)) {
@@ -245,6 +340,16 @@ void whole_run::keep_newer_checkpoint() const {
   std::error_code missing;
   const auto& from = wishes_.resume;
   if (from && std::filesystem::equivalent(*from, options_.checkpoint.path, missing)) return;
+  // What a finished run has saved on its way is worth less than its result.
+  if (options_.checkpoint.every == 0 && !options_.has_shared_search() &&
+      is_regular_file(options_.checkpoint.path, missing)) {
+    auto lenient = checkpoints_;
+    lenient.accept_any_swarm();
+    const auto old = lenient.read(options_.checkpoint.path);
+    if (old &&
+        std::ranges::contains(finished_runs(options_), old->note("nonce"), &finished_run::nonce))
+      return;
+  }
   const auto kept = checkpoints_.keep_newer({ready_.run.rounds_before()});
   if (!kept.empty()) tell(run_news::kind::warning, kept);
 }

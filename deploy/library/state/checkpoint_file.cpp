@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "deploy/library/state/changed_settings.hpp"
 #include "deploy/report/figures/json_values.hpp"
 #include "messages/types/content_hash.hpp"
 
@@ -195,7 +196,11 @@ std::string changed_settings(const json& head, const swarm_names& swarm) {
   const json& lines = json_member(json_member(head, "notes"), "settings");
   const auto then =
       lines.is_string() ? actors::settings_in(lines.get<std::string>()) : swarm.settings;
-  const auto changed = actors::differing_keys(swarm.settings, then);
+  auto changed = actors::differing_keys(swarm.settings, then);
+  if (swarm.may_be_adjusted) {
+    if (json_member(head, "swarm") == swarm.before_adjustments(then)) return {};
+    std::erase_if(changed, is_adjustable);
+  }
   if (changed.empty()) {
     return "it belongs to another swarm, or its file has been changed since; resume with the "
            "model, data and settings of the run that wrote it, and with its --start-from if that "

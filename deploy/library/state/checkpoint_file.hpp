@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -18,6 +19,9 @@ struct swarm_names {
   actors::setting_map settings{};  ///< Behind `now`.
   bool sites_may_differ = false;   ///< Also accept a swarm that had other hosts or nodes.
   bool all_may_differ = false;
+  bool may_be_adjusted = false;  ///< Also accept other values of the adjustable keys.
+  /// `now` with the adjustable keys of these settings.
+  std::function<std::string(const actors::setting_map&)> before_adjustments{};
 };
 
 /// What the model's inputs and classes are called, in order. Both empty: nothing is recorded.

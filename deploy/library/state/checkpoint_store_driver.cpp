@@ -38,12 +38,25 @@ messages::result<checkpoint_store, std::string> checkpoint_store::of(const swarm
   store.path_ = options.checkpoint.path;
   store.swarm_ = {swarm_identity(options), first_swarm_identity(options),
                   trajectory_settings(options)};
+  store.swarm_.before_adjustments =
+      [now = std::make_shared<const swarm_options>(options)](const actors::setting_map& then) {
+        return swarm_identity(*now, then);
+      };
   store.writes_ = options.checkpoint.enabled() && !store.path_.empty();
   auto secret = options.checkpoint;
   if (options.compliance.encrypt && secret.key.empty() && secret.passphrase.empty()) {
     store.section_ = "compliance";
     secret.key = options.compliance.key;
     secret.passphrase = options.compliance.passphrase;
+  }
+  if (options.seals_checkpoints() && secret.key.empty() && secret.passphrase.empty() &&
+      !options.compliance.encrypt) {
+    store.own_key_ = store.path_.string() + ".key";
+    if (std::error_code missing; !store.path_.empty() && fs::exists(store.own_key_, missing)) {
+      secret.key = store.own_key_;
+    } else {
+      store.key_ = std::make_shared<const messages::file_key>(fresh_file_key());
+    }
   }
   if (!secret.key.empty()) {
     auto key = read_file_key(secret.key);
@@ -62,8 +75,15 @@ messages::result<checkpoint_store, std::string> checkpoint_store::of(const swarm
   return store;
 }
 
+std::string checkpoint_store::store_own_key() const {
+  std::error_code missing;
+  if (own_key_.empty() || fs::exists(own_key_, missing)) return {};
+  return write_file_key(own_key_, *key_, false);
+}
+
 std::string checkpoint_store::try_out() const {
   if (auto problem = actors::why_unwritable(path_); !problem.empty()) return problem;
+  if (auto problem = store_own_key(); !problem.empty()) return problem;
   actors::remove_abandoned_parts(path_);
   actors::pending_file trial(path_);
   return trial.place().as_it_is ? std::string() : trial.write("trial");
@@ -128,6 +148,7 @@ std::string checkpoint_store::write(const actors::checkpoint& what) const try {
         [&](const auto& take) { return stream_checkpoint(what, swarm_.now, names_, take, files); });
     return problem.empty() ? file.publish(true) : problem;
   }
+  if (auto problem = store_own_key(); !problem.empty()) return problem;
   auto bytes = checkpoint_bytes(what, swarm_.now, names_, files);
   if (key_) bytes = messages::seal_file(bytes, *key_, fresh_salt());
   if (key_ && bytes.size() > std::numeric_limits<std::uint32_t>::max())
@@ -145,6 +166,15 @@ messages::result<actors::checkpoint, std::string> checkpoint_store::read(
   const auto refused = [&from](const std::string& why) {
     return failure{from.string() + ": " + why};
   };
+  if (const auto its_key = own_key_.empty() ? fs::path() : fs::path(from.string() + ".key");
+      its_key != own_key_) {
+    if (auto key = read_file_key(its_key)) {  // of a checkpoint in another place
+      auto other = *this;
+      other.own_key_ = its_key;
+      other.key_ = std::make_shared<const messages::file_key>(*std::move(key));
+      return other.read(from, recorded);
+    }
+  }
   if (const auto file = key_ || streamed_ == 0 ? nullptr : actors::open_state_file(from);
       file && file->size() > optimizers::state::in_memory_max) {
     auto read = read_streamed_checkpoint(file, streamed_, swarm_, recorded);

@@ -15,7 +15,7 @@ namespace starling::deploy {
 
 /// Where the checkpoints of one swarm are written and read; sealed, where its file names a key or a
 /// passphrase, in `checkpoint` or else in `compliance`. Whoever has one believes nothing that is
-/// not sealed with it.
+/// not sealed with it. With member privacy and neither, the key is PATH.key.
 class checkpoint_store {
  public:
   /// Errors: a sentence where the file of the key or of the passphrase cannot be used.
@@ -24,8 +24,8 @@ class checkpoint_store {
   /// Whether there are to be any.
   [[nodiscard]] bool writes() const { return writes_; }
 
-  /// Tries what `write` will do, and clears away what a killed run has left there. Returns what is
-  /// wrong, or nothing.
+  /// Tries what `write` will do, clears away what a killed run has left there, and stores a new
+  /// PATH.key. Returns what is wrong, or nothing.
   [[nodiscard]] std::string try_out() const;
 
   /// To be called before a run that begins after round `start`. If the path holds a later
@@ -35,6 +35,9 @@ class checkpoint_store {
 
   /// From now on `read` also accepts a swarm that had other hosts or nodes.
   void accept_other_sites() { swarm_.sites_may_differ = true; }
+
+  /// From now on `read` also accepts other values of the keys that a stopped run may change.
+  void accept_adjustments() { swarm_.may_be_adjusted = true; }
 
   /// From now on, `read` accepts an intact checkpoint of any swarm.
   void accept_any_swarm() { swarm_.all_may_differ = true; }
@@ -68,6 +71,7 @@ class checkpoint_store {
 
  private:
   [[nodiscard]] messages::result<std::string, std::string> unsealed(std::string file) const;
+  [[nodiscard]] std::string store_own_key() const;
 
   std::filesystem::path path_;
   swarm_names swarm_;
@@ -77,6 +81,7 @@ class checkpoint_store {
   std::size_t streamed_ = 0;
   std::string section_ = "checkpoint";             ///< The one that names the key, for messages.
   std::shared_ptr<const messages::file_key> key_;  ///< Null: in the clear.
+  std::filesystem::path own_key_;                  ///< PATH.key, if that seals it.
   std::string passphrase_;                         ///< From which `key_` is made with `salt_`.
   messages::passphrase_salt salt_;
 };

@@ -21,7 +21,7 @@ void checkpoint_writer::take(const actors::checkpoint& due) {
   if (due.round.value >= last_round_) return;
   finish();
   writing_ = std::async(std::launch::async, [this, due] {
-    constexpr int rest_factor = 19;
+    constexpr int rest_factor = 49;
     const auto began = transports::now();
     write_(due);
     const auto now = transports::now();

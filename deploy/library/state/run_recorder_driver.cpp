@@ -19,6 +19,7 @@
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/library/state/unfinished_folder_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/run_json.hpp"
 #include "messages/text/base64.hpp"
@@ -109,7 +110,13 @@ std::string recorded_configuration(const actors::plug_ins& own, const swarm_opti
     if (one.path == "swarm.starting_model" && options.starting_model.empty()) continue;
     if (std::ranges::find(without, one.section) == without.end()) said.push_back(&one);
   }
-  return text + to_yaml(options, said);
+  // Another run of this file must not save into this folder.
+  const auto& place = options.checkpoint.path;
+  if (place != unfinished_folder::checkpoint_in(place.parent_path().parent_path()))
+    return text + to_yaml(options, said);
+  auto portable = options;
+  portable.checkpoint.path.clear();
+  return text + to_yaml(portable, said);
 }
 
 messages::result<actors::directory_signer, std::string> signer_of(
@@ -221,7 +228,7 @@ void run_recorder::log_start(const report_input& described, const actors::prepar
   log_->append(actors::start_record(
       {swarm.name, options_.signer.host, described.configuration, ready.run.rounds_before() + 1,
        options_.resumed_from, options_.started_from,
-       swarm.privacy.enabled() && swarm.privacy.danger_seeded_noise}));
+       swarm.privacy.enabled() && swarm.privacy.danger_seeded_noise, options_.changes}));
   if (options_.retention) log_->append(actors::retention_record(*options_.retention));
   auto source = options_.data_source;
   if (const auto* path = optimizers::path_of(swarm.data); source.empty() && path != nullptr) {
@@ -328,7 +335,8 @@ std::string run_recorder::sign_directory() {
   std::error_code unknown;
   for (const auto& entry : std::filesystem::directory_iterator(*options_.directory, unknown)) {
     const auto name = actors::manifest_name(entry.path().filename().native());
-    if (name.starts_with("earlier.") && entry.is_directory(unknown))
+    if ((name.starts_with("earlier.") || name == unfinished_folder_name) &&
+        entry.is_directory(unknown))
       options_.unlisted.push_back(name + '/');
   }
   problem = actors::write_manifest(*options_.directory, options_.signer, options_.unlisted);

@@ -43,6 +43,7 @@ struct recorder_options {
   std::optional<actors::retention_policy> retention{};
   std::function<void(const std::string&)> on_remark{};
   std::function<void(const std::string& host, const std::string& finding)> on_finding{};
+  std::string changes{};  ///< Of the settings since the checkpoint, as lines.
   /// Makes the files of `evaluation.keep_every`.
   std::function<std::string(const messages::tensor&)> model_file{};
 };

@@ -7,6 +7,7 @@
 
 #include "deploy/config/key.hpp"
 #include "deploy/config/lasting_keys.hpp"
+#include "deploy/library/state/changed_settings.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "messages/types/content_hash.hpp"
 
@@ -43,11 +44,13 @@ std::string lasting_value(const key& one, const std::string& value, const swarm_
   return words;
 }
 
-}  // namespace
-
-std::string swarm_identity(const swarm_options& options) {
+std::string identity_with(const swarm_options& options, const actors::setting_map* then) {
   std::string text;
   for (const key& one : keys()) {
+    if (then != nullptr && is_adjustable(one.path)) {
+      if (then->contains(one.path)) text += one.path + ": " + then->at(one.path) + '\n';
+      continue;
+    }
     auto value = one.write(options);
     if (!value || one.holds == hold::free || holds_default(one, options)) continue;
     text += one.path + ": " + lasting_value(one, *value, options) + '\n';
@@ -61,6 +64,16 @@ std::string swarm_identity(const swarm_options& options) {
   }
   if (has_revised_reading(options)) text += "reading of data: 2\n";
   return hash_of_text(text);
+}
+
+}  // namespace
+
+std::string swarm_identity(const swarm_options& options) {
+  return identity_with(options, nullptr);
+}
+
+std::string swarm_identity(const swarm_options& options, const actors::setting_map& then) {
+  return identity_with(options, &then);
 }
 
 std::string first_swarm_identity(const swarm_options& options) {

@@ -11,6 +11,8 @@ namespace starling::deploy {
 /// defaults, less how long it runs, what it writes, how its hosts reach each other, and the folders
 /// that its files are in. A key that a later release adds changes nothing.
 std::string swarm_identity(const swarm_options& options);
+/// The same, with the adjustable keys as the settings `then` have them.
+std::string swarm_identity(const swarm_options& options, const actors::setting_map& then);
 
 /// What checkpoints of version 1 have in its place: every effective value of the keys that there
 /// were then, with absolute paths.

@@ -7,6 +7,7 @@
 
 #include "actors/core/identity/run_identity.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/state/changed_settings.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/report/run_directory.hpp"
 
@@ -20,6 +21,7 @@ std::optional<checkpoint_store> reading_store(const swarm_options& options) {
   if (!store) return std::nullopt;
   store->stream_states(options);
   store->accept_other_sites();
+  store->accept_adjustments();
   return *std::move(store);
 }
 
@@ -57,30 +59,44 @@ std::vector<finished_run> finished_runs(const swarm_options& options) {
   return all;
 }
 
+bool is_run_over(const run_result& result) {
+  const auto why = result.stopped_by;
+  return result.succeeded() || result.finished_elsewhere || why == stop_reason::diverged ||
+         why == stop_reason::nothing_trained || why == stop_reason::nothing_found;
+}
+
+bool has_finished(const swarm_options& options, const actors::checkpoint& saved) {
+  return saved.note(rounds_max_note) == std::to_string(saved.round.value) ||
+         std::ranges::contains(finished_runs(options), saved.note("nonce"), &finished_run::nonce);
+}
+
 std::optional<actors::checkpoint> unfinished_checkpoint(const swarm_options& options,
                                                         checkpoint_store store,
                                                         const std::string& host) {
   std::error_code missing;
   if (!is_regular_file(options.checkpoint.path, missing)) return std::nullopt;
   store.accept_other_sites();
+  store.accept_adjustments();
   auto found = store.read(options.checkpoint.path);
   if (!found || (found->round.value >= options.rounds.max && !options.has_shared_search()) ||
       found->host != host)
     return std::nullopt;
+  if (has_adjustments(options, *found) && has_finished(options, *found)) return std::nullopt;
   // A shared search goes on if its budget has been raised.
   const auto label_end = actors::run_label("", options.last_round());
-  const auto has_finished = [&](const finished_run& one) {
+  const auto is_this_run = [&](const finished_run& one) {
     return one.nonce == found->note("nonce") &&
            (!options.has_shared_search() || one.label.ends_with(label_end));
   };
-  if (std::ranges::any_of(finished_runs(options), has_finished)) return std::nullopt;
+  if (std::ranges::any_of(finished_runs(options), is_this_run)) return std::nullopt;
   return *std::move(found);
 }
 
 swarm_options as_begun(swarm_options options, swarm_use use, const resume_request& request) {
   apply_defaults(options, use);
   const bool is_automatic = options.checkpoint.automatic;
-  const auto file = request.resume.value_or(is_automatic ? options.checkpoint.path : "");
+  const auto file =
+      request.resume.value_or(is_automatic && !request.restart ? options.checkpoint.path : "");
   std::error_code missing;
   if (options.defaults.set != default_set::current || !is_regular_file(file, missing))
     return options;

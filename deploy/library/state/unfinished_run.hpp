@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/reports/run_result.hpp"
 #include "deploy/config/defaults.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 
@@ -20,6 +21,7 @@ struct resume_request {
   std::optional<std::filesystem::path> resume{};  ///< None: only `checkpoint.automatic` continues.
   std::string host{};                             ///< Empty: all nodes live in this process.
   bool restart_if_changed = false;
+  bool restart = false;
 };
 
 /// A line of `finished_runs_file`. No later start continues such a run.
@@ -30,6 +32,12 @@ struct finished_run {
 
 std::filesystem::path finished_runs_file(const swarm_options& options);
 std::vector<finished_run> finished_runs(const swarm_options& options);
+
+/// Whether nothing is left to continue after this result.
+bool is_run_over(const run_result& result);
+
+/// Whether the run of `saved` has come to its end, as far as this place knows.
+bool has_finished(const swarm_options& options, const actors::checkpoint& saved);
 
 /// What `checkpoint.path` holds, if that is an unfinished run of this swarm and this host.
 std::optional<actors::checkpoint> unfinished_checkpoint(const swarm_options& options,

@@ -189,15 +189,17 @@ std::string peer_gate::announced_runs() const {
 }
 
 /// To continue a run that has a signed result would give it a second one.
-std::string peer_gate::refuse_finished_run(setting_map theirs) const {
+std::string peer_gate::refuse_finished_run(setting_map theirs) {
   const auto present = present_run();
   const auto& other = theirs[present_run_setting];
   if (present.empty() || other == present) return {};
   if (std::ranges::count(peer_.settings.finished_runs, other) > 0)
-    return "is rejected: it continues a run that has finished; delete its checkpoint";
+    return "is rejected: it continues a run that has finished";
   if (theirs[finished_run_setting] != present) return {};
+  if (!std::exchange(has_finished_, true) && peer_.run->presence)
+    ++peer_.run->presence->have_finished;
   return "has finished the run that this host continues; take its signed result with `starling "
-         "export --format result`, and delete the checkpoint here to join a new run";
+         "export --format result`";
 }
 
 bool peer_gate::accept_settings(const std::string& lines) {

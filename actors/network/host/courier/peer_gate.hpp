@@ -61,7 +61,7 @@ class peer_gate {
   [[nodiscard]] std::string announced_runs() const;
   [[nodiscard]] std::string present_run() const;
   /// Empty unless one of the two hosts has finished the run that the other continues.
-  [[nodiscard]] std::string refuse_finished_run(setting_map theirs) const;
+  [[nodiscard]] std::string refuse_finished_run(setting_map theirs);
 
   const courier_context& peer_;
   line_terms terms_;
@@ -69,6 +69,8 @@ class peer_gate {
   std::optional<input_comparison> inputs_;
   input_comparison::findings reported_inputs_;
   bool has_told_earlier_defaults_ = false;
+  bool has_finished_ =
+      false;  ///< The other host has said that of the run which this one continues.
   bool has_other_data_ = false;  ///< It is rejected for that.
   std::optional<rejection> rejected_here_;
   std::optional<rejection> rejected_there_;

@@ -96,6 +96,8 @@ struct host_settings {
   std::function<bool()> expects_restart{};
   /// The `run_label` of each run that this host has finished, the latest last.
   std::vector<std::string> finished_runs{};
+  /// Called before the run is interrupted because the other hosts have finished it.
+  std::function<void()> on_stale_checkpoint{};
   /// Called every second. Returns newer lists once this host has stored them; else null.
   std::function<std::shared_ptr<const host_lists>()> read_lists{};
   /// Called before the run is interrupted for them, with the hosts that are gone or new.

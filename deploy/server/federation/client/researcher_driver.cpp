@@ -251,7 +251,6 @@ void add_defaults_for(bool may_be_typed, run_plan& plan) {
 void check_plan(const run_plan& plan) try {
   auto options = options_of(plan);
   options.checkpoint.path = "checkpoint";
-  if (options.checkpoint.every > 0) options.checkpoint.key = "key";
   const auto check = [&](const actors::plug_ins& own, const actors::run_context& context) {
     actors::require_byzantine_count({actors::plan_swarm(options, own, context), own, context});
   };

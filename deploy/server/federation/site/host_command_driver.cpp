@@ -4,7 +4,6 @@
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/system/bounded_child_driver.hpp"
 #include "deploy/config/key.hpp"
-#include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/programs/policy_file.hpp"
 #include "deploy/programs/program_swarm.hpp"
 #include "deploy/server/federation/plan/plan_review.hpp"
@@ -107,13 +106,6 @@ void write_swarm_file(const run_task& task) {
   if (options.checkpoint.every > 0) settings["checkpoint.path"] = "checkpoint";
   if (plan.kind != run_kind::flower)
     use_compliance(task.file.compliance, settings);  // it has no report
-  if (options.checkpoint.every > 0 && options.privacy.protects_members() &&
-      !task.file.compliance.encrypt) {
-    const auto key = task.folder() / "checkpoint.key";
-    const auto problem = fs::exists(key) ? "" : write_file_key(key, fresh_file_key(), false);
-    if (!problem.empty()) throw std::runtime_error(problem);
-    settings["checkpoint.key"] = key.string();
-  }
   if (options.privacy.enabled()) use_ledger(task, options, settings);
   if (plan.kind == run_kind::statistics) approve_program(task, settings);
   write_file(task.folder() / "swarm.yaml", settings.dump(2));
