@@ -15,7 +15,7 @@ class Training(enum.Enum):
 
     PARTIAL_FIT = enum.auto()
     WARM_START = enum.auto()
-    FROM_SCRATCH = enum.auto()  # it cannot: each fit depends on the local data alone
+    MOMENTS = enum.auto()  # it does not: the sites' moments give the fit on all rows
 
 
 _TRAINING = {
@@ -25,8 +25,7 @@ _TRAINING = {
     **dict.fromkeys(("LogisticRegression", "Lasso", "ElasticNet", "MultiTaskLasso",
                      "MultiTaskElasticNet", "HuberRegressor", "PoissonRegressor", "GammaRegressor",
                      "TweedieRegressor"), Training.WARM_START),
-    **dict.fromkeys(("LinearRegression", "Ridge", "RidgeClassifier", "QuantileRegressor"),
-                    Training.FROM_SCRATCH),
+    **dict.fromkeys(("LinearRegression", "Ridge", "RidgeClassifier"), Training.MOMENTS),
 }
 # What fitting carries from one call to the next besides the parameters, and its initial values.
 _LINEAR_STATE = {"t_": 1.0, "scale_": 1.0}
@@ -40,6 +39,9 @@ def training_of(estimator: Any) -> Training:
         raise TypeError(f"estimator: expected an instance, as in {estimator.__name__}()")
     name = next((kind.__name__ for kind in type(estimator).__mro__
                  if kind.__module__.startswith("sklearn.")), "")
+    if name == "QuantileRegressor":
+        raise TypeError("estimator: QuantileRegressor cannot be a member: it cannot continue from "
+                        "given weights, and the mean of separate fits is not the fit on all rows")
     if name not in _TRAINING:
         advice = ("transform the data the same way at every site, and pass the last step"
                   if name == "Pipeline" else f"accepted: {', '.join(sorted(_TRAINING))}")
@@ -56,6 +58,8 @@ def training_of(estimator: Any) -> Training:
 def _unsupported_setting(settings: Mapping[str, Any], training: Training) -> tuple[str, str] | None:
     if settings.get("solver") == "liblinear":
         return "solver", "it cannot continue from given weights; use 'lbfgs' or 'saga'"
+    if training is Training.MOMENTS and settings.get("class_weight") == "balanced":
+        return "class_weight", "a site knows only its own classes; give a dict of weights"
     if training is not Training.PARTIAL_FIT:
         return None
     if settings.get("solver") == "lbfgs":

@@ -12,12 +12,14 @@ from typing import TYPE_CHECKING, Any, Iterable, Iterator, Mapping
 
 import numpy as np
 
-from starling import _estimators
+from starling import _estimators, _least_squares
 from starling._estimators import Training
+from starling._least_squares import Moments
 from starling.client import Array, Config, NumPyClient
 
 if TYPE_CHECKING:
     from starling import Model, Result
+    from starling._members.plan import Plan
 
 __all__ = ["Member"]
 
@@ -36,8 +38,9 @@ class Member(NumPyClient):
     In each round, the SGD estimators, `Perceptron` and the MLPs make `epochs` passes with
     `partial_fit`. `LogisticRegression`, `Lasso`, `ElasticNet`, `HuberRegressor` and the generalized
     linear models continue from the swarm's weights for up to `max_iter` iterations.
-    `LinearRegression`, `Ridge`, `RidgeClassifier` and `QuantileRegressor` cannot continue: the
-    result aggregates the sites' separate fits, and one round is enough.
+    `LinearRegression`, `Ridge` and `RidgeClassifier` exchange the means and covariances of up to
+    2,000 columns, from which `fitted` computes the fit on all rows. They need a mesh, a star or a
+    hierarchy with the plain mean, and three rounds give the full precision of float32.
 
     The loss is the log loss of a classifier with probabilities, the hinge loss of any other
     classifier, and the mean squared error of a regressor. Only classifiers have an accuracy.
@@ -83,6 +86,12 @@ class Member(NumPyClient):
             self._estimator = _sklearn.clone(estimator)
         self._settings = self._estimator.get_params()
         self._initialise()
+        if self._training is Training.MOMENTS:
+            if (found := self._train[0].shape[1]) > _least_squares.COLUMNS_MAX:
+                raise ValueError(f"X: {type(estimator).__name__} takes at most "
+                                 f"{_least_squares.COLUMNS_MAX} columns, found {found}; use an "
+                                 "SGD estimator")
+            self._join_run = self._require_exact_mean
 
     def fitted(self, result: Result | Model | Mapping[str, Any]) -> Any:
         """Returns a new estimator with the swarm's weights, ready to predict.
@@ -91,11 +100,17 @@ class Member(NumPyClient):
             result: What `Swarm.train` or `starling.load` returned, or its arrays by name.
 
         Raises:
-            ValueError: The weights belong to another estimator, or to other columns or classes.
+            ValueError: The weights belong to another estimator, or to other columns or classes; or
+                a least-squares fit needs a second round.
         """
         arrays = result if isinstance(result, Mapping) else result.arrays()
         estimator = copy.deepcopy(self._estimator)
-        _estimators.set_weights(estimator, self._joined(arrays))
+        _estimators.set_weights(estimator, self._weights_in(arrays))
+        if self._has_moments(arrays):
+            if (column := Moments.of_arrays(arrays).imprecise_column()) is not None:
+                name = sorted(self._columns)[column] if self._columns else column
+                raise ValueError(f"the column {name!r} varies too little around its mean for one "
+                                 "round in float32: train for two or more")
         estimator.set_params(**self._settings)
         if self._columns:
             estimator.feature_names_in_ = np.array(self._columns, dtype=object)
@@ -105,30 +120,26 @@ class Member(NumPyClient):
         """Returns the weights by name. With a DataFrame, each column has its own: "coef[age]".
 
         A classifier adds an empty array whose name lists its classes, so that sites with other
-        classes are rejected.
+        classes are rejected. A least-squares estimator has moments instead of weights.
         """
-        arrays = {**_estimators.weights(self._estimator), **self._class_marker}
-        if not self._columns:
-            return arrays
-        first = next(iter(arrays))
-        by_column = dict(zip(self._columns, np.moveaxis(arrays.pop(first), -1, 0)))
-        return {**{f"{first}[{name}]": np.array(by_column[name]) for name in sorted(by_column)},
-                **arrays}
+        if self._training is not Training.MOMENTS:
+            return self._named_weights()
+        return self._named_moments(Moments.zeros(*self._slope().shape[::-1]))
 
     def fit(self, parameters: Any, config: Config) -> tuple[dict[str, Array], int, dict[str, Any]]:
         """Trains for one round; see `NumPyClient.fit`."""
-        _estimators.set_weights(self._estimator, self._joined(parameters))
+        _estimators.set_weights(self._estimator, self._weights_in(parameters))
         X, y = self._train
         if len(y) == 0:
-            return self.get_parameters(config), 0, {}
+            return dict(parameters), 0, {}
         if config.get("flip_labels") and self._classes is not None:
             y = self._classes[::-1][np.searchsorted(self._classes, y)]
         node, number = config.get("node", 0), config.get("round", 0)
-        if self._training is Training.FROM_SCRATCH and (node, number) == (0, 2):
+        if self._training is Training.MOMENTS:
+            own = _least_squares.moments_of_site(X[:, self._column_order()], *self._as_numbers(y),
+                                                 node, Moments.of_arrays(parameters), self._slope())
             with _WARNINGS_LOCK:
-                warnings.warn(f"{type(self._estimator).__name__} cannot continue from the swarm's "
-                              "weights, so further rounds repeat the first: use rounds=1, or an "
-                              "SGD estimator to approach the fit on all data")
+                return self._named_moments(own), len(y), {"loss": self._loss(X, y)}
         with _without_warnings(_sklearn.exceptions.ConvergenceWarning):
             for epoch in range(self._epochs):
                 self._seed(node, number, epoch)
@@ -139,7 +150,7 @@ class Member(NumPyClient):
         """Measures the loss and accuracy on `test`; see `NumPyClient.evaluate`."""
         if self._test is None or len(self._test[1]) == 0:
             return math.nan, 0, {}
-        _estimators.set_weights(self._estimator, self._joined(parameters))
+        _estimators.set_weights(self._estimator, self._weights_in(parameters))
         X, y = self._test
         with _WARNINGS_LOCK:
             if self._classes is None:
@@ -226,15 +237,67 @@ class Member(NumPyClient):
         signs = np.where(truth[:, -scores.shape[1]:], 1, -1)  # two classes have one score
         return float(np.mean(np.maximum(0, 1 - signs * scores).sum(axis=1)))
 
+    def _require_exact_mean(self, plan: Plan, *_: Any) -> None:
+        if key := plan.info.get("obstacle_to_exact_mean"):
+            raise ValueError(f"{key}: with this setting, {type(self._estimator).__name__} would "
+                             "not get the fit on all rows, which needs the plain mean of all nodes "
+                             "in a mesh, a star or a hierarchy; change it, or use an SGD estimator")
+
+    def _column_order(self) -> Any:
+        """Moments are in the order of the names, which all sites share."""
+        return np.argsort(self._columns) if self._columns else slice(None)
+
+    def _slope(self) -> Array:
+        return np.atleast_2d(self._estimator.coef_)[:, self._column_order()]
+
+    def _as_numbers(self, y: Array) -> tuple[Array, Array]:
+        """Returns the targets of least squares, and each row's weight."""
+        if self._classes is None:
+            return y.reshape(len(y), -1), np.ones(len(y))
+        signs = np.where(y[:, np.newaxis] == self._classes, 1.0, -1.0)
+        by_class = self._settings["class_weight"] or {}
+        weights = np.array([by_class.get(one, 1.0) for one in self._classes.tolist()])
+        return signs[:, -len(self._slope()):], weights[signs.argmax(axis=1)]
+
+    def _named_moments(self, moments: Moments) -> dict[str, Array]:
+        columns = {f"column[{name}]": np.zeros(0) for name in sorted(self._columns)}
+        return {**moments.arrays(), **columns, **self._class_marker}
+
+    def _named_weights(self) -> dict[str, Array]:
+        arrays = {**_estimators.weights(self._estimator), **self._class_marker}
+        if not self._columns:
+            return arrays
+        first = next(iter(arrays))
+        by_column = dict(zip(self._columns, np.moveaxis(arrays.pop(first), -1, 0)))
+        return {**{f"{first}[{name}]": np.array(by_column[name]) for name in sorted(by_column)},
+                **arrays}
+
+    def _has_moments(self, parameters: Mapping[str, Any]) -> bool:
+        """The models of release 0.5.0 and earlier have weights."""
+        return self._training is Training.MOMENTS and "moments.xx" in parameters
+
+    def _weights_in(self, parameters: Mapping[str, Any]) -> dict[str, Array]:
+        if not self._has_moments(parameters):
+            return self._joined(parameters)
+        _require_same_shapes(self.get_parameters({}), parameters)
+        own, moments = _estimators.weights(self._estimator), Moments.of_arrays(parameters)
+        if moments.is_empty():
+            return {name: np.zeros_like(one) for name, one in own.items()}
+        inputs, targets, weights = moments.equivalent_rows()
+        inputs[:, self._column_order()] = inputs.copy()
+        with _without_warnings(FutureWarning):
+            solver = _sklearn.clone(self._estimator)
+            if self._classes is not None:
+                solver = _sklearn.linear_model.Ridge(**{
+                    key: one for key, one in solver.get_params().items() if key != "class_weight"})
+            solver.fit(inputs, targets, sample_weight=weights)
+        return {name: one.reshape(own[name].shape)
+                for name, one in _estimators.weights(solver).items()}
+
     def _joined(self, parameters: Mapping[str, Any]) -> dict[str, Array]:
-        """The inverse of `get_parameters`."""
-        expected = {name: one.shape for name, one in self.get_parameters({}).items()}
-        found = {name: np.shape(one) for name, one in parameters.items()}
-        if found != expected:
-            name = next(one for one in {**expected, **found} if found.get(one) != expected.get(one))
-            raise ValueError(f"the shape of {name!r} is {expected.get(name)} at this site and "
-                             f"{found.get(name)} in the swarm's weights: all sites need the same "
-                             "estimator, columns and classes")
+        """The inverse of `_named_weights`."""
+        expected = self._named_weights()
+        _require_same_shapes(expected, parameters)
         arrays = {name: np.asarray(one) for name, one in parameters.items()
                   if name not in self._class_marker}
         if self._columns:
@@ -248,6 +311,16 @@ def _without_warnings(category: type[Warning]) -> Iterator[None]:
     with _WARNINGS_LOCK, warnings.catch_warnings():
         warnings.simplefilter("ignore", category)
         yield
+
+
+def _require_same_shapes(own: Mapping[str, Any], parameters: Mapping[str, Any]) -> None:
+    expected, found = ({name: np.shape(one) for name, one in arrays.items()}
+                       for arrays in (own, parameters))
+    if found != expected:
+        name = next(one for one in {**expected, **found} if found.get(one) != expected.get(one))
+        raise ValueError(f"the shape of {name!r} is {expected.get(name)} at this site and "
+                         f"{found.get(name)} in the swarm's weights: all sites need the same "
+                         "estimator, columns and classes")
 
 
 def _sorted_classes(estimator: Any, classes: Iterable[Any] | None) -> Array | None:

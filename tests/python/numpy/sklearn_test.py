@@ -4,7 +4,7 @@ import pandas as pd
 import pytest
 import scipy.sparse
 import threadpoolctl
-from sklearn import ensemble, linear_model as linear, pipeline
+from sklearn import base, ensemble, linear_model as linear, pipeline
 from sklearn.metrics import log_loss, mean_squared_error
 from sklearn.neural_network import MLPClassifier, MLPRegressor
 
@@ -78,13 +78,63 @@ def test_regressors_have_a_squared_error_and_no_accuracy(estimator, keywords):
     assert np.isnan(result.accuracy)
 
 
-def test_a_closed_form_solver_gives_the_mean_of_the_local_fits_and_says_so():
-    ridge = linear.Ridge(50)
-    local = [linear.Ridge(50).fit(X[node:450:3], HEIGHT[node:450:3]).coef_ for node in range(3)]
-    fitted = regressor(ridge, 0).fitted(train(lambda node: regressor(ridge, node), rounds=1))
-    np.testing.assert_allclose(fitted.coef_, np.mean(local, axis=0), rtol=1e-6)
-    with pytest.warns(UserWarning, match="Ridge cannot continue.*rounds=1"):
-        train(lambda node: regressor(ridge, node), rounds=2)
+SITES = slice(0, 2), slice(2, 60), slice(60, 450)  # the first has fewer rows than columns
+# Each site has other years, a year is far from zero, and the last two columns add up to 1.
+UNEVEN = X.assign(year=2000 + np.arange(600) / 30, tall=1.0 * (X.length > 0),
+                  short=1.0 * (X.length <= 0))
+GROWTH = ((UNEVEN.year - 2005) ** 2 + UNEVEN.tall).to_numpy() + HEIGHT + RANDOM.normal(size=600)
+
+
+def pooled(estimator, inputs, y, rounds, sections=None, **keywords):
+    def member(node):
+        own = inputs[np.roll(inputs.columns, node)] if hasattr(inputs, "columns") else inputs
+        return Member(estimator, own[SITES[node]], y[SITES[node]], (own[TEST], y[TEST]), **keywords)
+
+    swarm = starling.Swarm(nodes=3, **{"topology": {"kind": "star"}, **(sections or {})})
+    result = swarm.train(member, rounds=rounds, virtual_time=True)
+    return member(0).fitted(result), result
+
+
+@pytest.mark.parametrize("estimator, y, keywords", [
+    (linear.LinearRegression(), GROWTH, {}), (linear.Ridge(50), GROWTH, {}),
+    (linear.Ridge(50, fit_intercept=False), GROWTH, {}),
+    (linear.Ridge([1, 500]), np.c_[GROWTH, HEIGHT], {}),
+    (linear.RidgeClassifier(50), KIND, {"classes": CLASSES}),
+    (linear.RidgeClassifier(50, class_weight={True: 3}), KIND == "oak", {"classes": [False, True]}),
+], ids=lambda value: type(value).__name__)
+def test_least_squares_give_the_fit_on_the_pooled_rows(estimator, y, keywords):
+    fitted, _ = pooled(estimator, UNEVEN, y, 3, **keywords)
+    expected = base.clone(estimator).fit(UNEVEN[:450], y[:450])
+    for name in "coef_", "intercept_":  # float32 has seven digits, and a year takes two more
+        np.testing.assert_allclose(getattr(fitted, name), getattr(expected, name), rtol=1e-4,
+                                   atol=1e-5, strict=True)
+
+
+@pytest.mark.parametrize("kind", ["star", "mesh", "hierarchical"])
+def test_one_round_suffices_for_columns_around_zero(kind):
+    sparse = scipy.sparse.csr_matrix(X.to_numpy())
+    fitted, result = pooled(linear.Ridge(50), sparse, GROWTH, 1, {"topology": {"kind": kind}})
+    expected = linear.Ridge(50).fit(X.to_numpy()[:450], GROWTH[:450])
+    np.testing.assert_allclose(fitted.coef_, expected.coef_, rtol=1e-4)
+    error = mean_squared_error(GROWTH[TEST], expected.predict(X.to_numpy()[TEST]))
+    assert result.loss == pytest.approx(error, rel=1e-4)
+
+
+def test_least_squares_reject_what_would_not_be_the_pooled_fit():
+    with pytest.raises(ValueError, match="'year'.*two or more"):
+        pooled(linear.Ridge(), UNEVEN, GROWTH, 1)
+    for key, sections in (("topology.kind", {"topology": {"kind": "ring"}}),
+                          ("aggregation.rule", {"aggregation": {"rule": "median"}}),
+                          ("rounds.sample", {"rounds": {"sample": 0.5}})):
+        with pytest.raises(ValueError, match=f"{key}.*fit on all rows"):
+            pooled(linear.Ridge(), X, GROWTH, 3, sections)
+    with pytest.raises(ValueError, match="at most 2000 columns"):
+        Member(linear.Ridge(), np.zeros((2, 2001)), [0, 1])
+
+
+def test_a_least_squares_model_of_an_earlier_release_has_weights():
+    stored = {"coef[age]": 0.5, "coef[length]": -2.0, "coef[width]": 1.0, "intercept": 10.0}
+    np.testing.assert_allclose(regressor(linear.Ridge(), 0).fitted(stored).predict(X), HEIGHT)
 
 
 def test_column_order_and_sparse_storage_change_nothing(tmp_path):
@@ -172,6 +222,8 @@ def test_what_a_regressor_cannot_apply_is_rejected(sections, name):
     (ensemble.RandomForestClassifier(), TypeError, "accepted: .*LogisticRegression"),
     (linear.LogisticRegressionCV(), TypeError, "LogisticRegressionCV cannot"),
     (pipeline.make_pipeline(linear.Perceptron()), TypeError, "last step"),
+    (linear.QuantileRegressor(), TypeError, "mean of separate fits"),
+    (linear.RidgeClassifier(class_weight="balanced"), ValueError, "a dict of weights"),
     (linear.Perceptron, TypeError, "instance"),
     (linear.LogisticRegression(solver="liblinear"), ValueError, "'lbfgs'"),
     (MLPClassifier(solver="lbfgs"), ValueError, "'adam'"),
