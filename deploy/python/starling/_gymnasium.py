@@ -78,9 +78,6 @@ class Adapter:
         if bounds := self._observations.unscaled_range():
             warn(f"an observation ranges from {bounds}, and networks learn poorly from numbers far "
                  "outside -1 to 1; wrap the environment in gymnasium.wrappers.RescaleObservation")
-        for name in _normalising_wrappers(environment):
-            warn(f"{name} keeps separate statistics in each instance, and they are not saved, so "
-                 "the policy will not repeat the reported return; scale by fixed numbers instead")
 
     def spec(self) -> dict[str, Any]:
         registered = self._environment.spec
@@ -133,7 +130,9 @@ class Adapter:
 class Adapters:
     """Creates an adapter around a new environment whenever it is called."""
 
-    def __init__(self, make: Callable[..., Any], warn: Callable[[str], None]) -> None:
+    def __init__(self, make: Callable[..., Any], warn: Callable[[str], None],
+                 resumes: bool = False) -> None:
+        self._resumes = resumes
         self._make: Callable[[int], Any] = make if _takes_node(make) else lambda node: make()
         self._layout = ""
         self._warn = warn
@@ -148,6 +147,13 @@ class Adapters:
             raise ValueError("environment: the function must return a new environment each time, "
                              "because nodes and evaluations play separate episodes")
         self._seen[id(environment.unwrapped)] = environment.unwrapped
+        for name in _normalising_wrappers(environment):
+            text = (f"{name} keeps separate statistics in each instance, and they are not saved, "
+                    "so the policy will not repeat the reported return; scale by fixed numbers, or "
+                    "set its update_running_mean to False")
+            if not self._resumes:
+                raise ValueError(f"environment: {text}")
+            self._warn(text)
         self._layout = self._layout or layout_of(environment)
         adapter = Adapter(environment, self._layout, self._warn)
         self._open.add(adapter)
@@ -159,14 +165,14 @@ class Adapters:
 
 
 def adapters_for(make: Callable[..., Any] | None, swarm: Mapping[str, Any],
-                 warn: Callable[[str], None]) -> Adapters | None:
+                 warn: Callable[[str], None], resumes: bool = False) -> Adapters | None:
     """Returns the environments of the user's function, or those that `swarm` names, if any."""
     named = swarm.get("gymnasium")
     if named and make:
         raise ValueError("environment: the swarm names one already; remove either")
     if named:
         make = functools.partial(_make_registered, *named)
-    return Adapters(make, warn) if make else None
+    return Adapters(make, warn, resumes) if make else None
 
 
 def _make_registered(name: str, max_steps: int, kwargs: str) -> Any:

@@ -69,12 +69,11 @@ print("head", head.weight.item())
     assert folder.said.count("head 5.0") == 2
 
 
-@pytest.mark.parametrize("attached, flags, said", [
-    ("model, head", (), "trains ['scale'], which are not aggregated"),
-    ("model, head, scale", (LOCAL,), "attach, without script.share_attached: false")])
-def test_a_stepped_tensor_that_stays_behind_is_named(folder, attached, flags, said):
-    result = folder.write(TWO.replace("ATTACHED", attached)).run(*flags)
-    assert said in folder.said and result["rounds"] == 4
+def test_a_stepped_tensor_that_stays_behind_ends_the_run_unless_that_is_asked_for(folder):
+    folder.write(TWO.replace("ATTACHED", "model, head")).run(status=1)
+    assert "trains ['scale'], which are not aggregated" in folder.said
+    result = folder.write(TWO.replace("ATTACHED", "model, head, scale")).run(LOCAL)
+    assert "attach, without script.share_attached: false" in folder.said and result["rounds"] == 4
 
 
 def test_an_average_without_gradients_travels_and_follows_the_starting_model(folder):

@@ -165,7 +165,7 @@ def test_wrong_environments_are_rejected():
         swarm(environment={"kind": "grid"}).learn(lambda: gymnasium.make("CartPole-v1"))
     with pytest.raises(ValueError, match="remove either"):
         swarm(environment={"kind": "grid"}).learn("CartPole-v1")
-    with pytest.warns(UserWarning, match="NormalizeObservation keeps"):
+    with pytest.raises(ValueError, match="NormalizeObservation keeps"):
         normalise = gymnasium.wrappers.NormalizeObservation
         swarm().learn(lambda: normalise(gymnasium.make("CartPole-v1")), rounds=1)
     with pytest.warns(UserWarning, match="no time limit"):

@@ -61,6 +61,17 @@ def test_a_grown_swarm_resumes_with_a_list_of_all_its_clients(tmp_path):
     assert swarm.train(clients, **again).history[-1]["accepted"] == 9
 
 
+def test_a_failure_while_the_swarm_grows_is_reported():
+    class Unsaved(Counter):
+        def save_state(self):
+            raise OSError("no room for the state")
+
+    with pytest.raises(OSError, match="no room for the state"):
+        with mesh(2).start([Counter(0), Unsaved(1)], rounds=ENDLESS) as handle:
+            handle.add_nodes([Counter(2)])
+            handle.wait(60)
+
+
 def test_a_rejected_change_leaves_the_swarm_running():
     clients = [Counter(node) for node in range(3)]
     with mesh(aggregation={"byzantine": 1}).start(clients, rounds=ENDLESS) as handle:

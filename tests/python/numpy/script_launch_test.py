@@ -149,12 +149,23 @@ def test_attach_returns_with_the_starting_model(folder):
     (PLAIN, ("script.data=[swarm.yaml]",), "has not asked for its node's data"),
     (PLAIN.replace(" + node.number", ""), (), "have sent the same update"),
     (PLAIN + "    numpy.save('best.npy', weights)", (), "several nodes write best.npy"),
-    (PLAIN.replace(LOOP, "\nweights[0] += 1" + LOOP), (), "changed its model after attach"),
     (PLAIN + "    numpy.save(node.output_path + '/best.npy', weights)", (), None),
     (PLAIN + "numpy.save('final.npy', weights)", (), None)])
 def test_what_would_be_silently_wrong_is_warned_of(folder, source, flags, said):
     folder.write(source).run(*flags)
     assert said in folder.said if said else "warning" not in folder.said
+
+
+def test_weights_that_round_1_would_undo_end_the_run_at_its_start(folder):
+    folder.write(PLAIN.replace(LOOP, "\nweights[0] += 1" + LOOP)).run(status=1)
+    assert "changed its model after attach" in folder.said
+
+
+def test_a_script_that_fails_after_the_last_round_leaves_its_folder_and_status_1(folder):
+    result = folder.write(PLAIN + "open('absent/final.npy', 'w')").run("--report=run", status=1)
+    assert "the training is complete, but after it" in folder.said
+    assert result["stopped_by"] == "rounds_done"
+    assert (folder.path / "run/model.safetensors").exists()
 
 
 def test_state_that_cannot_be_saved_is_rejected_before_round_1(folder):

@@ -100,6 +100,15 @@ def test_frozen_and_tied_parameters_do_not_travel():
     assert small == large
 
 
+def test_a_frozen_parameter_that_is_trained_after_all_ends_the_run():
+    def step(module, batch):
+        module.table.requires_grad_(True).data += module.training
+        return nn.functional.cross_entropy(module(batch[0]), batch[1])
+
+    with pytest.raises(ValueError, match=r"\['table'\] were frozen.*share_all"):
+        train(Mixed, step=step)
+
+
 def test_frozen_parameters_that_change_are_warned_of_or_shared():
     def step(module, batch):
         module.table.data += module.training

@@ -28,6 +28,7 @@ class Shared:
     config: Callable[[int, int, bool], dict[str, Any]]  # of node, round, and whether it is for fit
     threads: ThreadLimit
     warn: Callable[[str], None]
+    reject: Callable[[str], None]  # see `Plan.reject`
     states: RandomStates
     failures: Failures
     turns: ContextManager[Any] = contextlib.nullcontext()  # held during each call
@@ -194,11 +195,11 @@ class FlatMember:
             names = self._shared.layout.names_where(update, lambda part: ~np.isfinite(part))
             self._shared.warn(f"fit of node {self.node} returned numbers that are not finite in "
                               f"{returns.shortened(names)}; such an update is rejected")
-        changed = self.hooks.changed_frozen() if self.hooks else []
-        if changed:
-            self._shared.warn(f"{returns.shortened(changed)} were frozen at the start and do not "
-                              "travel, but they have changed since; pass share_all=True to Member "
-                              "or attach")
+        if self.hooks and (changed := self.hooks.changed_frozen()):
+            # A cast or a merged adapter changes them too, and loses nothing.
+            tell = self._shared.reject if self.hooks.trains_any(changed) else self._shared.warn
+            tell(f"{returns.shortened(changed)} were frozen at the start and do not travel, but "
+                 "they have changed since; pass share_all=True to Member or attach")
 
 
 def _group(tensors: dict[str, Tensor], prefix: str) -> dict[str, Array]:

@@ -69,6 +69,10 @@ class LocalMembers:
         if plan.adapters_only and not all(one and one.has_adapter for one in self._hooks.values()):
             raise ValueError("adapters_only needs a Member whose module is a PEFT model with one "
                              "adapter")
+        first = self._hooks.get(self._first)
+        if plan.adapters_only and first and (count := first.not_in_adapter()):
+            plan.reject(f"adapters_only: PEFT's adapter file would lack {count} trained "
+                        "parameters; list their modules in modules_to_save, or save the whole model")
 
     def agree_on_start(self, source: Source | None,
                        exchange: Callable[[bytes], bytes | None] | None) -> None:
@@ -92,7 +96,7 @@ class LocalMembers:
         if layout.size == 0:
             raise ValueError("the members have no parameters to train: all are empty or frozen")
         self._shared = Shared(layout, self._start.by_name, self._plan.config_for, self.threads,
-                              warn, self._states, self.failures)
+                              warn, self._plan.reject, self._states, self.failures)
         if self._take_turns:
             self._shared.turns = threading.RLock()
         for node, (_, lone) in self._lone.items():

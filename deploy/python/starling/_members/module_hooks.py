@@ -85,5 +85,13 @@ class ModuleHooks(abc.ABC):
         """Cheaply finds frozen entries that were trained after all, since `write` or the copy."""
 
     @abc.abstractmethod
+    def trains_any(self, names: list[str]) -> bool:
+        """Whether one of these entries needs a gradient now."""
+
+    @abc.abstractmethod
+    def not_in_adapter(self) -> int:
+        """How many trained numbers PEFT's adapter file would lack."""
+
+    @abc.abstractmethod
     def exclusive_objects(self) -> dict[int, str]:
         """Describes, by address, what two members cannot use at the same time."""

@@ -21,6 +21,12 @@ class Plan:
     share_all: bool = False  # every floating-point entry of a module travels
     joint_model: bool = False  # what does not travel keeps its initial value in the result
 
+    def reject(self, text: str) -> None:
+        """For a mistake that makes the result wrong. A run that began earlier may still end."""
+        if not (self.info.get("resumes") or self.info.get("has_earlier_defaults")):
+            raise ValueError(text)
+        self.warn(text)
+
     def config_for(self, node: int, number: int, fitting: bool) -> dict[str, Any]:
         own = self.config(number) if callable(self.config) else self.config
         config = {**(own or {}), "round": number, "node": node, **device_for(self.devices, node)}

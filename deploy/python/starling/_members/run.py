@@ -97,7 +97,7 @@ class Run:
 
             if members:
                 stack.callback(members.release)
-            if adapters := adapters_for(make_environment, info, self.warn):
+            if adapters := adapters_for(make_environment, info, self.warn, "resume" in native):
                 native["environment"] = adapters
                 stack.callback(adapters.close)
             for callback in callbacks:
@@ -111,7 +111,8 @@ class Run:
     def _make_members(self, client: Any, info: Mapping[str, Any]) -> LocalMembers:
         options = self.options
         threads = 1 if options.native["virtual_time"] else options.native["threads"]
-        plan = Plan(info, threads, self._shares_model(info), options.config, self.warn,
+        known = {**info, "resumes": "resume" in options.native}
+        plan = Plan(known, threads, self._shares_model(info), options.config, self.warn,
                     options.devices, options.adapters_only,
                     joint_model=options.joint_model or info["private"])
         if info["personal"] and "start_from" in options.native:
@@ -122,8 +123,8 @@ class Run:
                       "in personal-NODE.safetensors")
         if "resume" in options.native and "report" in options.native and not options.adapters_only \
                 and os.path.exists(f"{options.native['report']}/adapter_model.safetensors"):
-            self.warn("the report's adapter files are not updated without adapters_only")
-        known = {**info, "resumes": "resume" in options.native}
+            raise ValueError("adapters_only: the report has adapter files, which would stay those "
+                             "of the earlier model; pass adapters_only=True, or another report")
         return LocalMembers(Factory(client, known, options.run_config), plan)
 
     def _prepare(self, members: LocalMembers, native: dict[str, Any]) -> None:

@@ -22,6 +22,7 @@ class ScriptClient(NumPyClient):
     is_private = False
     open_round = 0  # whose code after `submit` has not run yet
     warn: Callable[[str], None]
+    reject: Callable[[str], None]
 
     def __init__(self, state: Iterable[Any], evaluate: Evaluate | None) -> None:
         self.state, self.evaluation = list(map(with_state_dict, state)), evaluate

@@ -53,6 +53,7 @@ class Session:
             raise ValueError("split.parts: a stage holds no whole model to attach; call "
                              "starling.split.train instead")
         self.client, client.warn = client, self.warn
+        client.reject = self.reject
         client.is_private = self.place["private_rows"]
         self.final_model: Array | None = None
         self._warned: set[str] = set()
@@ -71,6 +72,12 @@ class Session:
         if text and text not in self._warned:
             self._warned.add(text)
             link.send({"do": "warn", "text": text})
+
+    def reject(self, text: str) -> None:
+        """For a mistake that makes the result wrong. A run of an earlier release may still end."""
+        if not self.place.get("has_earlier_defaults", True):
+            raise ValueError(text)
+        self.warn(text)
 
     def warn_once(self, topic: str, text: str) -> None:
         """For a text that differs from round to round."""
@@ -204,7 +211,8 @@ class Session:
         place = self.place
         info = {**place, "local_nodes": [place["number"]] * place["has_node"], "alone": False,
                 "cores": 4096, "sample": 1, "quorum": 1, "topology": "star", "mode": "",
-                "attack": "", "keys_set": [], "checkpoints": False}
+                "attack": "", "keys_set": [], "checkpoints": False,
+                "has_earlier_defaults": place.get("has_earlier_defaults", True)}
         plan = Plan(info, 1, False, None, warn, [], place["adapters_only"], joint_model=True)
         with generators_kept():
             members = LocalMembers(lambda _: self.client, plan)
@@ -239,8 +247,8 @@ class Session:
                              "node.make_private returns, or set privacy.unit: member")
         self.client.check(place)
         if self._is_start_loaded and self._differs_from(options["start"]):
-            self.warn("the script has changed its model after attach, and round 1 undoes that: "
-                      "load or initialise the weights before attach")
+            self.reject("the script has changed its model after attach, and round 1 undoes that: "
+                        "load or initialise the weights before attach")
         link.send({"parameters": options["start"].size, "rows": self.client.rows,
                    "evaluates": self.client.evaluation is not None,
                    "fingerprints": dict(options["fingerprints"]), "arrays": options["arrays"],

@@ -27,8 +27,8 @@ def _rates(optimizer: Any) -> list[float]:
 
 
 class StepWatch:
-    def __init__(self, warn: Callable[[str], None]) -> None:
-        self._warn = warn
+    def __init__(self, warn: Callable[[str], None], reject: Callable[[str], None]) -> None:
+        self._warn, self._reject = warn, reject
         self._known: dict[int, torch.Tensor] = {}
         self._checked: set[int] | None = None  # the optimizers, in this round
         self._remedy = ""
@@ -59,8 +59,10 @@ class StepWatch:
             for one, name in _names_in_script():
                 names.setdefault(id(one), name)
             listed = [names.get(id(one), f"a tensor of {tuple(one.shape)}") for one in stray]
-            self._warn(f"an optimizer trains {shortened(listed)}, which are not aggregated, so "
-                       f"each node has its own: {self._remedy}")
+            # Another optimizer may work on something temporary, such as an adversarial input.
+            tell = self._reject if optimizer is self._optimizer else self._warn
+            tell(f"an optimizer trains {shortened(listed)}, which are not aggregated, so each node "
+                 f"has its own: {self._remedy}")
         if optimizer is self._optimizer:
             self._check_rates(_rates(optimizer))
 

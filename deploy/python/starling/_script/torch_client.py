@@ -118,7 +118,9 @@ class TorchClient(ScriptClient):
                         + ", without script.share_attached: false" * (not self.shares_attached))
         self._hooks: list[Any] = []
         self._corrections: list[Corrections] = []
-        self._steps = StepWatch(lambda text: self.warn(text))
+        is_meant = not place.get("shares_attached", True)
+        self._steps = StepWatch(lambda text: self.warn(text),
+                                lambda text: (self.warn if is_meant else self.reject)(text))
         self.on_end_of_round: Callable[[], None] = lambda: None
         own = set(map(id, self._parameters()))
         for optimizer in TorchClient.optimizers(self):

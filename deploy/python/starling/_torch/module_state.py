@@ -4,7 +4,6 @@ from __future__ import annotations
 import hashlib
 import importlib
 import json
-import warnings
 from typing import Any, Iterable, Mapping
 
 import torch
@@ -187,10 +186,6 @@ class ModuleState(ModuleHooks):
         module: Any = self._module
         config = module.peft_config[self._adapter]
         saved = self._as_adapter({name: _as_torch(one) for name, one in model.items()})
-        if sum(one.numel() for one in saved.values()) < sum(
-                model[name].array.size for name in self.shared if name not in self.buffers):
-            warnings.warn("PEFT's adapter file lacks some trained parameters, which are only in "
-                          "model.safetensors: list them in modules_to_save", stacklevel=2)
         settings = {**config.to_dict(), "inference_mode": True}
         return {"adapter_config.json": json.dumps(settings, indent=2, default=sorted).encode(),
                 "adapter_model.safetensors": b"".join(pieces(
@@ -267,6 +262,18 @@ class ModuleState(ModuleHooks):
             raise ValueError(f"{shortened(changed)} were frozen at the start, so the members share "
                              "their memory, but they have changed: pass share_all=True to Member")
         return changed
+
+    def trains_any(self, names: list[str]) -> bool:
+        entries = self.entries()
+        return any(entries[name].requires_grad for name in names)
+
+    def not_in_adapter(self) -> int:
+        entries = self.entries()
+        saved = self._as_adapter({name: torch.empty(one.shape, device="meta")
+                                  for name, one in entries.items()})
+        trained = sum(entries[name].numel() for name in self.shared
+                      if name in entries and entries[name].requires_grad)
+        return max(0, trained - sum(one.numel() for one in saved.values()))
 
     def exclusive_objects(self) -> dict[int, str]:
         entries = self.entries()
