@@ -38,6 +38,7 @@ struct declared_exception {
   std::string_view of;  ///< A workload or a place.
   life_guarantee guarantee;
   std::string_view reason;
+  std::string_view only_with{};  ///< A protection or a place; empty: with any.
 };
 
 constexpr std::string_view reads_itself = "Your code reads its data, and holds rows out itself.";
@@ -54,6 +55,10 @@ constexpr auto declared_exceptions = std::to_array<declared_exception>({
     {"search", life_guarantee::read, has_no_rows},
     {"reinforcement", life_guarantee::read, has_no_rows},
     {"program", life_guarantee::read, "A statistic is of all rows."},
+    {"program", life_guarantee::start, "It begins again, because its masks cannot be saved.",
+     "secure_sums"},
+    {"program", life_guarantee::start, "It begins again, because sites keep no state of it.",
+     "federation"},
     {"program", life_guarantee::majority, "A statistic needs all its sites, so the others wait."},
     {"split", life_guarantee::majority,
      "A pipeline needs all its stages. If it is the only one, the others wait."},
@@ -98,7 +103,8 @@ std::string life_cycle_json() {
     all["exceptions"].push_back(
         {{"of", std::string(one.of)},
          {"guarantee", guarantee_names.at(std::to_underlying(one.guarantee))},
-         {"reason", std::string(one.reason)}});
+         {"reason", std::string(one.reason)},
+         {"only_with", std::string(one.only_with)}});
   }
   return all.dump(2) + '\n';
 }
