@@ -29,6 +29,7 @@
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
 #include "optimizers/core/machine/memory.hpp"
+#include "optimizers/core/model_files/checkpoint_files.hpp"
 #include "optimizers/inference/model_loader.hpp"
 
 namespace starling::deploy {
@@ -47,7 +48,8 @@ struct describe_arguments {
 
 bool is_model(const std::filesystem::path& file) {
   std::error_code ignored;
-  return file.extension() == ".safetensors" || std::filesystem::is_directory(file, ignored);
+  return file.extension() == ".safetensors" || std::filesystem::is_directory(file, ignored) ||
+         optimizers::is_checkpoint(file);
 }
 
 /// Steps on the first examples: what the first one has left behind, and the median time of others.
@@ -177,7 +179,7 @@ void add_describe(CLI::App& program, int& status) {
   auto* command =
       program.add_subcommand("describe", "Show a model's layers and the memory that a swarm needs");
   auto a = std::make_shared<describe_arguments>();
-  command->add_option("FILE", a->file, "Swarm file, run folder or `model.safetensors`")
+  command->add_option("FILE", a->file, "Swarm file, run folder, `model.safetensors` or checkpoint")
       ->required()
       ->type_name("");
   add_override_flags(*command, a->overrides);

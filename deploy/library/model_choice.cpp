@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "actors/core/reports/run_result.hpp"
+#include "deploy/library/state/unfinished_folder_driver.hpp"
 #include "messages/text/printable.hpp"
 #include "messages/types/content_hash.hpp"
 #include "messages/types/result.hpp"
@@ -141,7 +142,12 @@ messages::result<model_choice, std::string> choose_model(const fs::path& path, m
     return choose_named_file(path, use);
   model_choice chosen{path};
   const auto files = optimizers::model_files_in(path);
-  if (!exists(files.front(), unknown)) return chosen;  // its reader says what is missing
+  if (!exists(files.front(), unknown)) {
+    const auto saved = unfinished_folder::checkpoint_in(path);
+    if (!exists(saved, unknown)) return chosen;  // its reader says what is missing
+    return messages::failure{path.string() + ": its run has not ended, so it has no model yet; " +
+                             "continue the run, or name " + saved.string()};
+  }
   const auto facts = read_model_facts(path);
   if (!facts.age.empty()) chosen.remarks.push_back(facts.age);
   if (!facts.failure.empty()) {

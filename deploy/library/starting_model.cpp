@@ -31,7 +31,7 @@ void require_usable_start(const char* named_by, const std::filesystem::path& pat
 
 std::string check_starting_model(const swarm_options& options, const actors::plug_ins& own,
                                  const run_wishes& wishes) {
-  if (wishes.resume) return {};
+  if (wishes.resume && !wishes.restart_if_changed) return {};
   const auto path = wishes.start_from.value_or(own.start_path);
   if (path.empty()) {
     if (const auto* base = std::get_if<model::pretrained>(&options.model))

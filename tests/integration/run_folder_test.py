@@ -147,6 +147,15 @@ class EarlierRounds(Folder):
                 self.refused("predict", "cut", "t.csv", says="cut")
                 (self.folder / "saved").unlink()
 
+    def test_a_killed_run_has_its_checkpoint(self):
+        endless = "--set=rounds.max=1000000", "--set=rounds.patience=0", "--set=checkpoint.every=1"
+        with self.started("run", "s.yaml", "--report=out", *endless) as process:
+            for _ in range(5):
+                self.wait_for_line(process, "round")
+        self.refused("predict", "out", "t.csv", says="name out/unfinished/checkpoint")
+        self.assertIn("parameters", self.call("describe", "out/unfinished/checkpoint").stdout)
+        self.assertEqual(len(self.predicted("out/unfinished/checkpoint").splitlines()), 301)
+
     def test_a_sealed_checkpoint_needs_its_key_and_has_its_privacy_history(self):
         self.call("keygen", "--checkpoint", "-o", "key")
         self.codes("t.csv", 300)

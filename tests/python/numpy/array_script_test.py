@@ -144,7 +144,9 @@ def test_a_failure_says_what_and_where_and_leaves_no_process(folder, fault, word
     assert not processes_in(folder.path)
     if result:
         assert result["restarts"] == (fault in ("raise", "crash"))
-        assert list(starling.load(folder.path / "run").arrays()) == ["weights", "bias"]
+        with pytest.warns(UserWarning, match="its run has failed"):
+            saved = starling.load(folder.path / "run/model.safetensors")
+        assert list(saved.arrays()) == ["weights", "bias"]
 
 
 def test_a_failure_after_the_loop_keeps_the_result(folder):
