@@ -6,6 +6,8 @@ if(TARGET starling)
     cli_test.py ${program} ${source})
   starling_script_test("integration: events, and the held-out rows of a resumed run"
     events_test.py $<TARGET_FILE:starling>)
+  starling_script_test("integration: the same command begins or continues a run"
+    continuing_test.py ${program})
   starling_script_test("integration: no command destroys a user's file"
     outputs_test.py ${program} ${source})
   starling_script_test("integration: starling privacy computes epsilon and noise, and shows ledgers"

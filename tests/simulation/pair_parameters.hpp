@@ -187,6 +187,7 @@ inline const std::vector<other_keys> keys_not_tried{
     {"they need a user's objective; the simulator and tests/integration/search try them",
      "objective.command objective.variables objective.constraints objective.time_limit"},
     {"every case sets it", "checkpoint.every"},
+    {"it only says when a checkpoint is written", "checkpoint.interval"},
     {"they need a run folder; tests/integration/run_folder_test.py tries them",
      "evaluation.keep_every swarm.starting_model"},
     {"they name a file, a device or a rule of the program's own",

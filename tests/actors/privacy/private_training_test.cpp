@@ -248,10 +248,6 @@ TEST_CASE("settings that would leak are rejected") {
        [](auto& o) {
          o.privacy.unit = privacy_unit::member;
          o.topology = topology::mesh{};
-       }},
-      {"seal it", [](auto& o) {
-         o.privacy.unit = privacy_unit::member;
-         o.checkpoint.every = 1;
        }}};
   for (const auto& one : cases) {
     auto options = private_star();

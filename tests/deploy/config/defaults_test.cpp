@@ -248,3 +248,11 @@ TEST_CASE("defaults: a program that names no optimizer had a particle swarm, and
   CHECK(value_of("strategy.kind", options) == "cma_es");
   CHECK(value_of("strategy.kind", deploy::earlier_defaults(options).front()) == "pso");
 }
+
+TEST_CASE("defaults: runs save by themselves in one process too, and with member privacy") {
+  const char* const member_privacy = "privacy: {epsilon: 3, unit: member}";
+  CHECK(options_of(table).checkpoint.automatic);
+  CHECK(on_hosts(member_privacy).checkpoint.automatic);
+  CHECK(on_hosts(member_privacy).seals_checkpoints());
+  CHECK_FALSE(on_hosts(member_privacy, 10, default_set::edition_2).checkpoint.automatic);
+}

@@ -26,12 +26,12 @@ class Operator(swarm_case.SwarmCase):
         swarm.wait_for_end()
         finished = first.result()["run_id"]
         swarm.start(late, first, second)
-        wait_for_line(swarm, first, "it continues a run that has finished; delete its checkpoint")
-        wait_for_line(swarm, late, "has finished the run that this host continues")
-        swarm.stop(late)
+        wait_for_line(swarm, first, "it continues a run that has finished")
+        wait_for_line(swarm, late, "this host joins their next run")
         swarm.wait_for_end()
         self.assertNotEqual(first.result()["run_id"], finished)
-        self.assertEqual(swarm_case.counts(swarm), {"h0": 16, "h1": 16, "h2": 0})
+        self.assertEqual(late.result()["run_id"], first.result()["run_id"])
+        self.assertGreater(swarm_case.counts(swarm)["h2"], 0)
 
     def test_a_host_gets_its_files_three_lists_late(self):
         swarm = self.swarm("gossip", 5)

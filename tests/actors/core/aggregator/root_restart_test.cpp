@@ -49,6 +49,16 @@ TEST_CASE("the members of a tree go back to the round of a root that has restart
   }
 }
 
+TEST_CASE("in one process, a restarted root goes on from its last round") {
+  using namespace small_swarm;
+  for (const auto& graph :
+       std::vector<topology::options>{topology::star{}, topology::hierarchical{}}) {
+    const auto plan = tree_on_hosts(graph);
+    plan->home = nullptr;
+    CHECK(number(restart_root(plan, first_come()).model) == doctest::Approx(12));
+  }
+}
+
 TEST_CASE("an asynchronous star goes on after its root has restarted") {
   const auto plan = tree_on_hosts(starling::topology::star{});
   plan->options.rounds.mode = starling::round_mode::asynchronous;

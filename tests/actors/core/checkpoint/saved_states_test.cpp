@@ -55,3 +55,15 @@ TEST_CASE("the later states of a member that goes back to an earlier round are d
   save_round(all, 0, 21);
   CHECK(rounds_saved_in(all.assemble({40})) == std::vector{21});
 }
+
+TEST_CASE("the states of a spared round outlast later ones") {
+  saved_states all(2, 1);
+  for (std::uint8_t round = 1; round <= 9; ++round) {
+    save_round(all, 0, round);
+    if (round % 3 == 0) save_round(all, 1, round);
+    all.forget_before({round}, {round < 4 ? 0U : 4U});
+  }
+  CHECK(rounds_saved_in(all.assemble({4})) == std::vector{4, 3});
+  CHECK(rounds_saved_in(all.assemble({8})) == std::vector{4, 3});  // those between are gone
+  CHECK(rounds_saved_in(all.assemble({9})) == std::vector{9, 9});
+}

@@ -23,13 +23,16 @@ struct table_swarm {
     folder.write("t.csv", rows);
   }
 
-  [[nodiscard]] swarm_options options(default_set set, int rounds) const {
-    const auto text = std::format(
+  [[nodiscard]] static std::string text(int rounds) {
+    return std::format(
         "swarm.nodes: 3\ndata: {{kind: csv, path: t.csv}}\nmodel.layers: [auto, 4, auto]\n"
         "strategy.schedule: constant\nrounds.max: {}\n"
         "checkpoint: {{path: checkpoint, every: 2}}\n",
         rounds);
-    auto file = deploy::read_swarm_text(text, "swarm.yaml", folder.path(), {}, set);
+  }
+
+  [[nodiscard]] swarm_options options(default_set set, int rounds) const {
+    auto file = deploy::read_swarm_text(text(rounds), "swarm.yaml", folder.path(), {}, set);
     REQUIRE_MESSAGE(file, deploy::to_string(file.error()));
     return file->options;
   }
@@ -80,4 +83,22 @@ TEST_CASE("unfinished run: a new run beside an earlier checkpoint has the curren
   options.seed += 1;
   CHECK(set_of({}) == default_set::current);
   CHECK(set_of({.resume = swarm.checkpoint, .restart_if_changed = true}) == default_set::current);
+}
+
+TEST_CASE("unfinished run: it continues at another rate, and keeps the decay that it began with") {
+  for (const auto set : {default_set::stored, default_set::current}) {
+    const auto rest_at = [set](const char* rate) {
+      const table_swarm swarm;
+      (void)swarm.train(set, 2).run();
+      auto file =
+          deploy::read_swarm_text(table_swarm::text(6) + rate, "swarm.yaml", swarm.folder.path());
+      REQUIRE(file);
+      auto rest = swarm_builder(file->options).build().train().resume(swarm.checkpoint);
+      const auto result = rest.virtual_time().run();
+      CHECK(result.per_round.front().round == 3);
+      return result.model_hash;
+    };
+    CHECK(rest_at("strategy.learning_rate: 0.001") != rest_at(""));
+    if (set == default_set::current) CHECK(rest_at("strategy.learning_rate: 0.005") == rest_at(""));
+  }
 }
