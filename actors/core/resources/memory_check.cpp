@@ -50,7 +50,8 @@ std::vector<reducible_part> large_parts(const swarm_options& options,
        "use an optimizer with less state, such as sgd without momentum"},
       {"gradients", needed.gradients, "model", "lower --threads"},
       {"activations", needed.activations, "strategy.batch", remedy_for_activations(options)},
-      {"checkpoints", needed.checkpoints, "checkpoint.every", "set checkpoint.every to 0"}};
+      {"checkpoints", needed.checkpoints, "checkpoint.every",
+       "set checkpoint.every to 0 and checkpoint.automatic to false"}};
   std::ranges::stable_sort(parts, std::greater<>(), &reducible_part::bytes);
   while (parts.size() > 1 && parts.back().bytes < needed.peak() / 10) parts.pop_back();
   return parts;
