@@ -17,7 +17,6 @@
 #include "actors/core/reports/split_run.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/client_exchange.hpp"
-#include "actors/core/task/held_out_rule.hpp"
 #include "actors/core/topology/draw.hpp"
 #include "actors/core/topology/graph.hpp"
 #include "actors/exchange/shards/exchange_choice.hpp"
@@ -119,7 +118,7 @@ whole_run::~whole_run() {
 void whole_run::check_combinations(const actors::plug_ins& own) {
   actors::check_compatibility({ready_.run, own, context_of(options_, wishes_)});
   if (!own.resumed && options_.defaults.set == default_set::current &&
-      !actors::may_have_earlier_hosts(options_) && !options_.program.enabled() && !own.program)
+      !options_.program.enabled() && !own.program)
     actors::require_byzantine_count({ready_.run, own, context_of(options_, wishes_)});
   own_ = own;
 }

@@ -35,7 +35,7 @@ held_out_options parse_held_out_rule(const std::string& text, const char* flag) 
 std::string held_out_rule_text(const swarm_options& options) {
   const auto seed = std::to_string(reading_seed(options));
   if (options.held_out.is_stored_run) return "stored " + seed;
-  return (splits_by_position(options) ? "position " : "hash ") + seed;
+  return (options.held_out.by_position ? "position " : "hash ") + seed;
 }
 
 held_out_options held_out_of_checkpoint(const std::map<std::string, std::string>& notes) {
@@ -53,15 +53,6 @@ held_out_options held_out_of_model(const std::map<std::string, std::string>& not
   auto rule = parse_held_out_rule(note->second, "--start-from");
   rule.is_stored_run = false;
   return rule;
-}
-
-bool may_have_earlier_hosts(const swarm_options& options) {
-  return options.defaults.named_edition != 0 && !options.hosts.list.empty();
-}
-
-bool splits_by_position(const swarm_options& options) {
-  // Hosts with one copy of the data must divide it alike.
-  return options.held_out.by_position || may_have_earlier_hosts(options);
 }
 
 std::uint64_t reading_seed(const swarm_options& options) {

@@ -21,12 +21,6 @@ inline constexpr const char* held_out_rule_note = "held_out_rule";
 /// `notes`: the metadata of a starting model. Throws: invalid_swarm for an unknown rule.
 [[nodiscard]] held_out_options held_out_of_model(const std::map<std::string, std::string>& notes);
 
-/// Whether release 0.5.0 may have provisioned these hosts, and may still run on some of them.
-[[nodiscard]] bool may_have_earlier_hosts(const swarm_options& options);
-
-/// Whether arrays, pictures and texts are split as releases up to 0.5.0 did.
-[[nodiscard]] bool splits_by_position(const swarm_options& options);
-
 /// The seed with which the data are read. A table's schema has its own, and digits are drawn anew.
 [[nodiscard]] std::uint64_t reading_seed(const swarm_options& options);
 

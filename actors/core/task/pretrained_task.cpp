@@ -4,7 +4,6 @@
 #include <variant>
 
 #include "actors/core/plan/rule_schedule.hpp"
-#include "actors/core/task/held_out_rule.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "optimizers/registry.hpp"
 
@@ -32,7 +31,7 @@ dataset::options data_options_of(const swarm_options& o) {
   std::visit(
       [&o](auto& kind) {
         if constexpr (requires { kind.by_position; })
-          kind.by_position = kind.by_position || splits_by_position(o);
+          kind.by_position = kind.by_position || o.held_out.by_position;
       },
       data);
   const auto* text = std::get_if<dataset::text>(&data);
