@@ -328,5 +328,6 @@ nav:
           - docs/decisions/0063-a-model-without-a-witness.md
           - docs/decisions/0065-one-set-of-defaults.md
           - docs/decisions/0066-one-generation-of-toolchains.md
+          - docs/decisions/0067-one-life-cycle.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
