@@ -280,10 +280,13 @@ void whole_run::continue_from(actors::checkpoint saved, const data_names& record
     checkpoints_ = checkpoint_store::of(options_).value();
     checkpoints_.stream_states(options_);
   }
-  const auto changes = changes_since(options_, saved);
+  auto changes = changes_since(options_, saved);
   std::istringstream lines(changes);
   for (std::string line; std::getline(lines, line);)
     tell(run_news::kind::remark, "changed " + line);
+  if (const auto inputs =
+          fingerprints_.change_since(input_fingerprints::read(saved.note(fingerprints_note))))
+    changes += std::format("after round {}: {}\n", saved.round.value, *inputs);
   recording_.changes = changes;
   changes_ = saved.note(changes_note) + changes;
   tell(run_news::kind::warning, actors::restore_radius(options_.aggregation, &saved),

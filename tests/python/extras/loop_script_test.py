@@ -60,6 +60,13 @@ def test_personal_layers_by_type_survive_a_checkpoint(folder):
         "1.weight", "1.bias", "1.running_mean", "1.running_var"]
 
 
+def test_a_resumed_script_takes_its_new_rate(folder):
+    flags = "checkpoint.every=2", "checkpoint.path=saved"
+    folder.run(*flags, "rounds.max=2", "--report", "half")
+    folder.run(*flags, "--config=rate=1e-9", "--resume", "saved", "--report", "run")
+    assert distance(model_in(folder.path / "half"), model_in(folder.path / "run")) < 1e-6
+
+
 @pytest.mark.parametrize("parallel, strategy", [("ddp", "sgd"), ("fsdp", "scaffold")])
 def test_two_sites_of_two_ranks_equal_two_plain_sites(folder, parallel, strategy):
     flags = (f"strategy.kind={strategy}", "checkpoint.every=2")

@@ -195,6 +195,29 @@ def test_a_resumed_run_ends_with_the_same_bits(tmp_path, scheduler, dropout, thr
     assert_same_state(resumed, whole)
 
 
+@pytest.mark.parametrize("scheduler", ["multi-step", "lambda", "one cycle", "plateau"])
+def test_a_restored_schedule_goes_on_at_the_rate_that_the_code_now_gives(scheduler):
+    def make(rate):
+        net = nn.Linear(2, 1)
+        optimizer = torch.optim.Adam(net.parameters(), lr=rate)
+        schedule = (torch.optim.lr_scheduler.OneCycleLR(optimizer, rate, total_steps=20)
+                    if scheduler == "one cycle" else SCHEDULERS[scheduler](optimizer))
+        return Member(net, optimizer, [], scheduler=schedule), optimizer, schedule
+
+    def rates_of_steps(optimizer, schedule):
+        for _ in range(6):
+            optimizer.step()
+            schedule.step(*[1.0] * (scheduler == "plateau"))
+            yield optimizer.param_groups[0]["lr"]
+
+    first, *stepped = make(0.05)
+    list(rates_of_steps(*stepped))
+    second, *resumed = make(0.01)
+    second.load_state(first.save_state())
+    wanted = [rate / 5 for rate in rates_of_steps(*stepped)]
+    assert list(rates_of_steps(*resumed)) == pytest.approx(wanted)
+
+
 def test_a_state_with_one_hash_of_all_frozen_parameters_is_still_compared():
     first = member(0, lambda: Mixed(2 << 20))
     saved = state_tree.decode(first.save_state())

@@ -18,7 +18,7 @@ from starling._script.clients import Evaluate
 from starling._script.session import Session
 from starling._script.torch_client import TorchClient
 from starling._script.trainer_rounds import TrainerRounds, examples_of
-from starling._torch import trainer_loss
+from starling._torch import rates, trainer_loss
 from starling._torch.private import PrivateSteps
 from starling._torch.task import Task
 
@@ -55,6 +55,9 @@ class _Client(TorchClient):
         return [one for one in (trainer.optimizer, trainer.lr_scheduler, trainer.accelerator.scaler)
                 if one is not None]
 
+    def restored_parts(self) -> list[Any]:
+        return []
+
     def trainer_state(self) -> Any:
         with tempfile.TemporaryDirectory() as folder:
             self._trainer.state.save_to_json(file := pathlib.Path(folder, _STATE_FILE))
@@ -69,8 +72,10 @@ class _Client(TorchClient):
         """The Trainer makes its optimizer later, and then calls `restore_parts`."""
 
     def restore_parts(self, _folder: str) -> None:
+        given = self.given_rates()
         for one, state in zip(self._parts(), self.resumed["trainer"]["parts"], strict=True):
             one.load_state_dict(state)
+        rates.adopt(self._parts(), self.resumed.get("rates", []), given)
 
     def restore_random(self, _folder: str) -> None:
         restore_generators(self.resumed["generators"])

@@ -96,6 +96,9 @@ class _Client(TorchClient):
                 *(one for one in trainer.callbacks
                   if not isinstance(one, _library(trainer).callbacks.Checkpoint))]
 
+    def restored_parts(self) -> list[Any]:
+        return self._parts()
+
     def _counters(self) -> list[Any]:
         loop = self._loop
         return [loop.automatic_optimization.optim_progress.optimizer.step.total,

@@ -13,7 +13,7 @@ from starling._script import link, usage
 from starling._script.clients import Evaluate, ScriptClient
 from starling._script.plain_state import PlainState
 from starling._script.step_watch import StepWatch
-from starling._torch import own_opacus, randomness, shards
+from starling._torch import own_opacus, randomness, rates, shards
 from starling._torch.corrections import Corrections
 from starling._torch.module_state import ModuleState
 from starling.client import Config, Parameters
@@ -116,6 +116,7 @@ class TorchClient(ScriptClient):
         self._remedy = ("privacy.epsilon protects one module, so make one of them all"
                         if place.get("private_rows") else "pass their modules to attach"
                         + ", without script.share_attached: false" * (not self.shares_attached))
+        self._given_rates: list[float] = []
         self._hooks: list[Any] = []
         self._corrections: list[Corrections] = []
         is_meant = not place.get("shares_attached", True)
@@ -165,6 +166,15 @@ class TorchClient(ScriptClient):
     def optimizers(self) -> list[Any]:
         return [one for one in self.state if hasattr(one, "param_groups")]
 
+    def given_rates(self) -> list[float]:
+        """Those that the optimizers had before they first trained or were restored."""
+        self._given_rates = self._given_rates or rates.given(self.optimizers())
+        return self._given_rates
+
+    def restored_parts(self) -> list[Any]:
+        """The optimizers and schedulers that `restore` loads, among other objects."""
+        return self.state
+
     def trainer_state(self) -> Any:
         return None
 
@@ -189,6 +199,7 @@ class TorchClient(ScriptClient):
 
     def begin_round(self, config: Config) -> None:
         optimizers = self.optimizers()
+        self.given_rates()
         if not optimizers:
             super().begin_round(config)
         self._steps.begin_round(self._parameters(), optimizers and _innermost(optimizers[0]),
@@ -220,9 +231,11 @@ class TorchClient(ScriptClient):
         cuda = [torch.cuda.get_rng_state(one) for one in self._devices() if not self.is_private]
         return {**super().saved(), **self._entries.saved(), "cuda": cuda,
                 "trainer": self.trainer_state(), "first_rates": self._steps.first_rates,
-                "opacus": [own_opacus.history_of(one) for one in self.optimizers()]}
+                "opacus": [own_opacus.history_of(one) for one in self.optimizers()],
+                "rates": self.given_rates()}
 
     def restore(self, saved: Mapping[str, Any]) -> None:
+        given = self.given_rates()
         self._entries.restore(saved)
         super().restore(saved)
         for device, state in zip(self._devices(), saved["cuda"]):
@@ -232,6 +245,7 @@ class TorchClient(ScriptClient):
             if own_opacus.is_private(optimizer):
                 own_opacus.restore_history(optimizer, history)
         self.restore_trainer(saved["trainer"])
+        rates.adopt(self.restored_parts(), saved.get("rates", []), given)
         has_schedule = saved["trainer"] is not None or any(
             isinstance(one, PlainState) or hasattr(one, "optimizer") for one in self.state)
         self._steps.resume(saved.get("first_rates", []),

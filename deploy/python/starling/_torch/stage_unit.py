@@ -10,6 +10,7 @@ import torch
 
 from starling._members.tensor_file import hash_of_tensors
 from starling._members.tensors import to_tensor
+from starling._torch import rates
 
 
 def seed_for(seed: int, unit: int) -> None:
@@ -34,6 +35,7 @@ class Unit:
                                  "parameters in float32 on the CPU)")
         self.size = sum(one.numel() for one in self.trained.values())
         self._stepped: list[Any] = []
+        self._given_rates: list[float] = []
         self._first_buffers = {name: one.clone() for name, one in self._buffers().items()}
         self.unsaved = [*(name for name in named.values() if name not in self.trained),
                         *self._first_buffers]
@@ -56,6 +58,7 @@ class Unit:
         if self.trained:
             made = optimizer(list(self.trained.values()))
             self._stepped = [made, scheduler(made)] if scheduler else [made]
+            self._given_rates = rates.given([made])
 
     def gradients(self) -> list[torch.Tensor]:
         return [one.grad for one in self.trained.values() if one.grad is not None]
@@ -78,7 +81,8 @@ class Unit:
 
     def save(self) -> memoryview:
         states = [one.state_dict() for one in self._stepped]
-        torch.save({"states": states, "frozen_hash": self.frozen_hash}, data := io.BytesIO())
+        torch.save({"states": states, "frozen_hash": self.frozen_hash, "rates": self._given_rates},
+                   data := io.BytesIO())
         return data.getbuffer()
 
     def restore(self, data: bytes) -> None:
@@ -91,6 +95,8 @@ class Unit:
             raise ValueError("the checkpoint was saved with another optimizer or scheduler")
         for one, state in zip(self._stepped, states):
             one.load_state_dict(state)
+        if states is not saved:
+            rates.adopt(self._stepped, saved.get("rates", []), self._given_rates)
 
     def profile(self, forward: Callable[[], torch.Tensor], timed: bool) -> list[int]:
         """Returns its parameters, the trained ones, the numbers that it keeps, and nanoseconds."""

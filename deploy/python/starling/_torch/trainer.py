@@ -7,7 +7,7 @@ from typing import Any, Mapping, Sized
 
 import torch
 
-from starling._torch import own_opacus, randomness
+from starling._torch import own_opacus, randomness, rates
 from starling._torch.batches import counting, moved, with_rows
 from starling._torch.corrections import Corrections
 from starling._torch.means import Means
@@ -33,6 +33,7 @@ class Trainer:
                  epochs: int, scheduler: Any, interval: str) -> None:
         self._module, self._task, self._loader, self._epochs = module, task, loader, epochs
         self.optimizer, self._scheduler, self._interval = optimizer, scheduler, interval
+        self._given_rates = rates.given([optimizer])
         self._had_batches = False
         self._rows: int | None = None  # of the present batch
         self._flip, self._steps = False, 0
@@ -145,7 +146,7 @@ class Trainer:
                 "scheduler": self._scheduler.state_dict() if self._scheduler else None,
                 "generators": [one.get_state() for one in randomness.generators_of(self._loader)],
                 "kinds": self._kinds(), "round": self._round, "steps": self._steps,
-                "opacus": own_opacus.history_of(self.optimizer)}
+                "opacus": own_opacus.history_of(self.optimizer), "rates": self._given_rates}
 
     def restore(self, state: Mapping[str, Any]) -> None:
         if state["kinds"] != self._kinds():
@@ -154,6 +155,7 @@ class Trainer:
         self.optimizer.load_state_dict(state["optimizer"])
         if self._scheduler:
             self._scheduler.load_state_dict(state["scheduler"])
+        rates.adopt([self.optimizer, self._scheduler], state.get("rates", []), self._given_rates)
         for generator, saved in zip(randomness.generators_of(self._loader), state["generators"]):
             generator.set_state(saved)
         self._round, self._steps = state.get("round"), state.get("steps", 0)
