@@ -45,7 +45,8 @@ STARLING_FIELDS(run_result, name, seed, nodes, rounds, stopped_by, detail, best_
                 personal, agents, host, groups, bytes_encoded, privacy, secure_aggregation, program,
                 reinforcement, replay, run_id, warnings, rule, model_scope, agreed, sites,
                 diagnosis, verdicts_by_peer, examples, causes, failure, swarm_model, sums, stages,
-                search, script_peak_rss_bytes, generated, host_model, lacks_agreement)
+                search, script_peak_rss_bytes, generated, finished_elsewhere, host_model,
+                lacks_agreement)
 STARLING_FIELDS(search_counts, evaluations, failed, checks, budget)
 STARLING_FIELDS(search_outcome, counts, point, constraints, is_feasible, best_evaluation,
                 improvements, journal, variables, constraint_names)
