@@ -8,6 +8,7 @@
 #include "deploy/config/combinations.hpp"
 #include "deploy/config/lasting_keys.hpp"
 #include "deploy/config/table_defaults.hpp"
+#include "deploy/config/workloads.hpp"
 #include "messages/assertion.hpp"
 
 namespace starling::deploy {
@@ -98,9 +99,11 @@ bool is_large_plain_star(const swarm_options& o, swarm_use use) {
 /// Release 0.5.0 saved fewer runs, and a server has stored the hash of their values.
 bool saves_state(const swarm_options& o, swarm_use use) {
   const auto& c = o.checkpoint;
-  // All sites of a program, and all stages of a split model, save the rounds of `checkpoint.every`.
-  if (o.defaults.set == default_set::current)
-    return use.has_rounds && !o.program.enabled() && (!o.split.enabled() || c.every > 0);
+  if (o.defaults.set == default_set::current) {
+    const auto workload = workload_kind_of(o);
+    return use.has_rounds && !is_excepted(workload, life_guarantee::start) &&
+           (!is_excepted(workload, life_guarantee::save) || c.every > 0);
+  }
   const bool is_sealed = !c.key.empty() || !c.passphrase.empty() || o.compliance.encrypt;
   if (o.has_shared_search() && !c.path.empty()) return true;
   return has_rounds_between_hosts(o, use) && (is_sealed || !o.privacy.protects_members());

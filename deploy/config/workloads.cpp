@@ -38,7 +38,6 @@ struct declared_exception {
   std::string_view of;  ///< A workload or a place.
   life_guarantee guarantee;
   std::string_view reason;
-  std::string_view only_with{};  ///< A protection or a place; empty: with any.
 };
 
 constexpr std::string_view reads_itself = "Your code reads its data, and holds rows out itself.";
@@ -55,10 +54,8 @@ constexpr auto declared_exceptions = std::to_array<declared_exception>({
     {"search", life_guarantee::read, has_no_rows},
     {"reinforcement", life_guarantee::read, has_no_rows},
     {"program", life_guarantee::read, "A statistic is of all rows."},
-    {"program", life_guarantee::start, "It begins again, because its masks cannot be saved.",
-     "secure_sums"},
-    {"program", life_guarantee::start, "It begins again, because sites keep no state of it.",
-     "federation"},
+    {"program", life_guarantee::start,
+     "It goes on only with `--resume`. With secure sums, or in a federation, it begins again."},
     {"program", life_guarantee::majority, "A statistic needs all its sites, so the others wait."},
     {"split", life_guarantee::majority,
      "A pipeline needs all its stages. If it is the only one, the others wait."},
@@ -68,6 +65,9 @@ constexpr auto declared_exceptions = std::to_array<declared_exception>({
     {"program", life_guarantee::counts, "Every site is in every round, so none are counted."},
     {"program", life_guarantee::save, saves_by_rounds},
     {"split", life_guarantee::save, saves_by_rounds},
+    {"federation", life_guarantee::save,
+     "A stop ends the hosts at once, so that nothing more leaves a site. The run goes on from its "
+     "last checkpoints."},
     {"program", life_guarantee::agree, "Only the centre gets the results."},
     {"split", life_guarantee::agree, "No host holds the whole model. `export` joins its parts."},
 });
@@ -103,8 +103,7 @@ std::string life_cycle_json() {
     all["exceptions"].push_back(
         {{"of", std::string(one.of)},
          {"guarantee", guarantee_names.at(std::to_underlying(one.guarantee))},
-         {"reason", std::string(one.reason)},
-         {"only_with", std::string(one.only_with)}});
+         {"reason", std::string(one.reason)}});
   }
   return all.dump(2) + '\n';
 }
