@@ -102,7 +102,10 @@ std::string step_text(const swarm_options& options, const actors::plug_ins& own,
 }
 
 /// Throws: invalid_swarm.
-int describe_options(const swarm_options& options, const describe_arguments& a) {
+int describe_options(swarm_options options, const describe_arguments& a) {
+  // `starling run` would save in its folder, which takes memory too.
+  if (auto& saving = options.checkpoint; saving.automatic && saving.path.empty())
+    saving.path = "checkpoint";
   auto own = plug_ins_for(options);
   choose_ledger(options, {}, own);
   auto forecast =

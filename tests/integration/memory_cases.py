@@ -16,6 +16,7 @@ model: {kind: mlp, layers: [784, 11000, 10]}
 strategy: {kind: sgd, batch: 2, local_steps: 1, learning_rate: 0.001}
 data: {kind: digits, samples: 200}
 evaluation: {every: 2, samples: 2}
+checkpoint: {automatic: false}  # these runs end before the first one by time
 """
 STAR = "topology.kind=star"
 TEXT = "data.kind=text data.path=book.txt evaluation.samples=1 rounds.max=2"

@@ -8,6 +8,16 @@
 
 namespace starling::actors {
 
+namespace {
+
+bool has_small_states(const plan& run) {
+  constexpr std::size_t nodes_max = 1024;
+  constexpr std::size_t parameters_max = std::size_t{1} << 22U;
+  return run.nodes_here() <= nodes_max && run.nodes_here() * run.dimension <= parameters_max;
+}
+
+}  // namespace
+
 bool in_lockstep(const swarm_options& o) {
   if (o.program.enabled()) return true;    // its parts wait for each other, whatever the links do
   if (o.has_shared_search()) return true;  // its journal is all its state
@@ -23,13 +33,13 @@ bool in_lockstep(const swarm_options& o) {
 
 std::shared_ptr<save_pace> pace_of(const plan& run, std::function<messages::time_point()> clock) {
   using namespace std::chrono_literals;
-  constexpr std::size_t small_parameters_max = std::size_t{1} << 22U;
   const auto& o = run.options;
   if (!o.checkpoint.enabled() || run.program || run.split || run.search) return nullptr;
+  if (!o.checkpoint.automatic && !run.home && (run.external || !has_small_states(run)))
+    return nullptr;
   save_pace_options pace{.interval = o.checkpoint.interval, .allowance = 50ms};
   // A stop cannot wait for a round that needs other hosts or an external member's next call.
-  if ((run.home || run.external) && run.nodes_here() * run.dimension <= small_parameters_max)
-    pace.allowance = 5s;
+  if ((run.home || run.external) && has_small_states(run)) pace.allowance = 5s;
   // No other host can give a root its moments and reputations back.
   if (run.home && run.graph->aggregators() > 0 && !run.root_elsewhere() &&
       (run.server || run.books))
@@ -56,11 +66,11 @@ bool saves_after(const plan& run, messages::round_number r, messages::round_numb
 }
 
 bool reports_unevaluated_model(const plan& run, messages::round_number r) {
-  constexpr std::size_t nodes_max = 1024;  // the monitor holds a model of each
   const auto every = run.options.evaluation.every;
   if (run.evaluated(r) || (every != 0 && r.value > every) || run.best_wins() || run.split)
     return false;
-  return run.graph->aggregators() > 0 || run.nodes_here() <= nodes_max;
+  // Among peers the monitor holds a model of each.
+  return run.graph->aggregators() > 0 || has_small_states(run) || (run.pace && is_kept(run, r));
 }
 
 }  // namespace starling::actors

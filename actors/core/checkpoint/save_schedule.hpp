@@ -12,7 +12,8 @@ namespace starling::actors {
 /// members' states after a round are all that a resumed run needs to end with the same bits.
 [[nodiscard]] bool in_lockstep(const swarm_options& options);
 
-/// The pace of a run that writes checkpoints; null where its workload chooses the rounds itself.
+/// The pace of a run that writes checkpoints. Null where its workload chooses the rounds itself,
+/// and where one process with costly states has turned `checkpoint.automatic` off.
 [[nodiscard]] std::shared_ptr<save_pace> pace_of(const plan& run,
                                                  std::function<messages::time_point()> clock);
 

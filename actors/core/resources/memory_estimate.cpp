@@ -109,7 +109,8 @@ memory_estimate estimate_memory(const plan& run, const workload& sizes,
   memory.optimizer = whole_bytes(state);
   memory.gradients = whole_bytes(training.gradients);
   memory.activations = whole_bytes(training.activations);
-  if (options.checkpoint.enabled()) {
+  // A host gets its path from its start script.
+  if (options.checkpoint.enabled() || (options.checkpoint.automatic && load.on_host)) {
     double saved = copies.saved * update + state;
     if (!options.seals_checkpoints()) {
       const double of_aggregation = ((load.root ? 1 : 0) + copies.server_state) * update;

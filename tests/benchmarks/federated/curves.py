@@ -25,6 +25,7 @@ def curve(starling: str, sets: list[str]) -> np.ndarray:
     with tempfile.TemporaryDirectory() as folder:
         out = pathlib.Path(folder, "run.json")
         subprocess.run([starling, "run", SWARM, "--quiet", "--virtual-time", "--json", out,
+                        "--no-report",
                         *(word for one in sets for word in ("--set", one))], check=True)
         rounds = json.loads(out.read_text(encoding="utf-8"))["per_round"]
     return np.array([(one["accuracy"], one["bytes"]) for one in rounds])

@@ -79,7 +79,9 @@ class Privacy(swarm_case.SwarmCase):
         del swarm.settings["strategy"]["batch"]
         begin(swarm)
         reboot(swarm, pick(swarm, 2))
-        swarm.stop(*swarm.hosts)  # without a checkpoint, so that all rounds are repeated
+        swarm.stop(*swarm.hosts)
+        for host in swarm.hosts:
+            (host.folder / "checkpoint").unlink()  # so that all rounds are repeated
         bring_back(swarm, swarm.hosts)
         check_result(swarm)  # a private run shares no loss
         spent = []

@@ -40,8 +40,10 @@ def test_a_resumed_script_goes_on_from_its_latest_state(folder):
 
 
 @pytest.mark.parametrize("flags, words", [
-    ((), "its own state, such as the optimizer and the schedule, is lost"),
-    (("checkpoint.every=2", "checkpoint.path=saved"), "its own state as it was 1 round ago")])
+    (("checkpoint.automatic=false",),
+     "its own state, such as the optimizer and the schedule, is lost"),
+    (("checkpoint.every=2", "checkpoint.path=saved", "checkpoint.automatic=false"),
+     "its own state as it was 1 round ago")])
 def test_state_that_was_not_saved_is_reported_as_lost(folder, flags, words):
     result = folder.run(*flags, *fails("kill", 4))
     assert words in folder.said

@@ -4,7 +4,6 @@
 #include <cmath>
 #include <limits>
 
-#include "actors/core/checkpoint/save_schedule.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/board_gateway.hpp"
 #include "actors/core/plan/registry.hpp"
@@ -352,7 +351,7 @@ void progress::note_rule(std::uint64_t round) {
 
 void progress::count_verdict(const member_report& report, open_round& r) {
   if (!report.evaluated && report.model.empty()) return;
-  if (!report.evaluated && reports_unevaluated_model(*plan_, report.round)) {
+  if (!report.evaluated && !plan_->evaluated(report.round) && !plan_->split) {
     unevaluated_[report.member] = report.model;
     return;
   }

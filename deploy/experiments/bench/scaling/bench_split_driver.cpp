@@ -106,9 +106,11 @@ class split_bench {
   [[nodiscard]] std::vector<run_result> run_swarm(const swarm_options& o,
                                                   std::vector<command_words> processes) const {
     std::ofstream(path("swarm.yaml")) << to_yaml(o);
-    for (auto& words : processes)
+    for (auto& words : processes) {
       words.insert(words.begin(), {o.hosts.list.empty() ? "run" : "node", path("swarm.yaml"),
                                    "--quiet", "--json=-"});
+      if (o.hosts.list.empty()) words.emplace_back("--no-report");
+    }
     std::vector<run_result> results;
     for (const auto& printed : run_together(std::move(processes)))
       results.push_back(from_json(printed).value());
