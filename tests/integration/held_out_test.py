@@ -186,7 +186,7 @@ class HeldOut(unittest.TestCase):
             self.table(f"sites/{site}.csv", ["age", "u", "y"],
                        [(age, i % 13 / 7, "pq"[i % 2]) for i, age in enumerate(ages)])
         summary = "program", "run", "summary", "--columns", "age", "--data", "sites"
-        self.assertIn("--missing age=", self.call(*summary, status=1))
+        self.assertIn("--missing age=", self.call(*summary, status=2))
         for code, counted in ("-999", [age for age in ages if age > 0]), ("none", ages):
             self.call(*summary, "--missing", f"age={code}", "--json", "r.json")
             self.assertAlmostEqual(self.read("r.json")["summary"][0]["mean"],
