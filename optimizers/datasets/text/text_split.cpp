@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "messages/types/random.hpp"
@@ -22,10 +23,10 @@ constexpr std::size_t hashed_bytes = 64;
 
 /// The bytes up to the next end of a line. A long line ends at a blank, or else at a character.
 std::size_t line_length(std::string_view rest) {
-  const auto end = rest.substr(0, line_bytes_max).find('\n');
-  if (end != std::string_view::npos) return end + 1;
+  const auto end = rest.substr(0, line_bytes_max).find_first_of("\r\n");
+  if (end != std::string_view::npos) return end + (rest.substr(end).starts_with("\r\n") ? 2 : 1);
   if (rest.size() <= line_bytes_max) return rest.size();
-  const auto blank = rest.substr(line_bytes_max, word_bytes_max).find_first_of(" \n");
+  const auto blank = rest.substr(line_bytes_max, word_bytes_max).find_first_of(" \r\n");
   if (blank != std::string_view::npos) return line_bytes_max + blank + 1;
   constexpr std::size_t continuation_bytes_max = 3;
   const auto last = std::min(rest.size(), line_bytes_max + word_bytes_max + continuation_bytes_max);
@@ -41,20 +42,22 @@ text_halves split_text(std::string_view text, double test_fraction, std::uint64_
   text_halves halves;
   content_draws draws(seed);
   bool is_held_out = false;
-  std::size_t passage = 0;
+  std::string passage;  // without white space
   for (std::size_t at = 0; at < text.size();) {
     const auto line = text.substr(at, line_length(text.substr(at)));
     (is_held_out ? halves.test : halves.train).append(line);
     at += line.size();
-    passage += line.size();
-    if (passage < passage_bytes_min) continue;
-    const auto before = std::as_bytes(std::span(text.substr(at - hashed_bytes, hashed_bytes)));
-    const auto word = content_draws::word_of(before);
+    const auto before = passage.size();
+    for (const char c : line) {
+      if (static_cast<unsigned char>(c) > ' ') passage += c;
+    }
+    if (passage.size() < passage_bytes_min) continue;
+    const auto word = content_draws::word_of(std::as_bytes(std::span(passage).last(hashed_bytes)));
     // A line ends a passage with a probability in proportion to its length.
-    const bool ends = messages::mix(word) % further_bytes_mean < line.size();
-    if (!ends && passage < passage_bytes_max) continue;
+    const bool ends = messages::mix(word) % further_bytes_mean < passage.size() - before;
+    if (!ends && passage.size() < passage_bytes_max) continue;
     is_held_out = draws.next(word) < test_fraction;
-    passage = 0;
+    passage.clear();
   }
   return halves;
 }

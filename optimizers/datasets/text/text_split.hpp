@@ -16,7 +16,7 @@ struct text_halves {
 ///
 /// A cut and the place of the passage behind it follow from the bytes before the cut. So text that
 /// is appended moves no earlier byte, and an insertion only moves the passages around it. The first
-/// passage is trained on.
+/// passage is trained on. White space does not count, so other line ends give the same passages.
 [[nodiscard]] text_halves split_text(std::string_view text, double test_fraction,
                                      std::uint64_t seed);
 

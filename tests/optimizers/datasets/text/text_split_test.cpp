@@ -37,6 +37,19 @@ TEST_CASE("text that is appended moves no earlier byte, with or without lines") 
   }
 }
 
+TEST_CASE("other line ends and trailing blanks move no line") {
+  const auto text = numbered_lines(0, 5'000, '\n');
+  const auto with_ends = [](const std::string& lines, std::string_view end) {
+    std::string out;
+    for (const char c : lines) out += c == '\n' ? end : std::string_view(&c, 1);
+    return out;
+  };
+  const auto held_out = split_text(text, 0.2, 7).test;
+  REQUIRE_FALSE(held_out.empty());
+  for (const std::string_view end : {"\r\n", "\r", "  \n"})
+    CHECK(split_text(with_ends(text, end), 0.2, 7).test == with_ends(held_out, end));
+}
+
 TEST_CASE("lines that are put in front move only the passages next to them") {
   const auto text = numbered_lines(0, 30'000, '\n');
   const auto before = split_text(text, 0.2, 7);
