@@ -205,6 +205,9 @@ void complete_private_result(privacy_account& account, run_result& result) {
     result.detail = "the privacy ledger cannot be written: " + refusal->message;
     return;
   }
+  // Hosts with an agreed model report the ending that they have signed.
+  if (result.agreed && result.swarm_model && result.stopped_by != stop_reason::privacy_budget)
+    return;
   const bool at_last_round = account.ends_early() && result.stopped_by == stop_reason::rounds_done;
   const bool explains = result.succeeded() || result.stopped_by == stop_reason::quorum_lost;
   if (!at_last_round && (!refusal || !explains)) return;

@@ -248,8 +248,11 @@ TEST_CASE("one result: protected runs agree on a model, and pool no figures") {
         star + personal + private_rows + "; privacy.unit=member"}) {
     CAPTURE(settings);
     const auto alone = actors::run_scenario(written_scenario(settings)).results.at(0);
-    const auto results = results_with_key(written_scenario(settings, {3, 1, 3}));
-    REQUIRE(results.size() == 3);
+    // A host knows the secrets of its nodes, so no two of them may share a bucket.
+    const auto hosts = settings.contains(masked) ? std::vector<std::size_t>(7, 1)
+                                                 : std::vector<std::size_t>{3, 1, 3};
+    const auto results = results_with_key(written_scenario(settings, hosts));
+    REQUIRE(results.size() == hosts.size());
     check_same_model(results);
     for (const auto& one : results) {
       CHECK_MESSAGE(one.succeeded(), one.detail);

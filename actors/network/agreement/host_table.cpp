@@ -249,14 +249,11 @@ void host_table::count_usage(std::vector<site_record>& sites, std::uint64_t roun
 bool host_table::has_budget_ended(std::uint64_t rounds) const {
   if (!plan_->privacy) return false;
   if (plan_->privacy->ends_early() && rounds >= plan_->privacy->last_round()) return true;
-  bool is_any_spent = false;
   for (std::size_t i = 0; i < size(); ++i) {
     const auto& report = entries_[i].report;
-    if (!report || weight(i) == 0) continue;
-    if (!has_spent_budget(*report)) return false;
-    is_any_spent = true;
+    if (report && weight(i) > 0 && has_spent_budget(*report)) return true;
   }
-  return is_any_spent;
+  return false;
 }
 
 void host_table::count_round(std::size_t host, std::uint64_t round) {

@@ -58,7 +58,7 @@ class host_table {
   /// Replaces the counts of `sites` by those that the reports show, unless the model is split.
   void count_usage(std::vector<site_record>& sites, std::uint64_t rounds) const;
   [[nodiscard]] bool counts_usage() const { return !plan_->split && plan_->presence->may_heal; }
-  /// Whether privacy budgets have ended the training of a run that has closed so many rounds.
+  /// Whether a privacy budget has ended any site's training, in a run of so many rounds.
   [[nodiscard]] bool has_budget_ended(std::uint64_t rounds) const;
   /// Whether the run began with other data here than this process has.
   [[nodiscard]] bool has_other_data() const { return has_other_data_; }
