@@ -85,10 +85,10 @@ class Sites(Folder):
         self.write("sites/c.mapping.yaml", "variables: {u: code}\n")
         self.train("out", "--set=data.path=sites")
         self.refused("predict", "out", self.codes("new.csv", 40, ill=2), says="--site NAME")
-        self.assertEqual(self.accuracy("out", "new.csv", "--site=b"), 1)
-        self.assertEqual(self.accuracy("out", "new.csv", "--site=a"), 0)
+        self.assertEqual(self.accuracy("out", "new.csv", "--site=b.csv"), 1)
+        self.assertEqual(self.accuracy("out", "new.csv", "--site=a.csv"), 0)
         self.assertEqual(self.accuracy("out", self.codes("c.csv", 40, header="code,v,y")), 1)
-        self.refused("export", "out", "-o", "m.onnx", "--site=b", says="changes the numbers of 'u'")
+        self.refused("export", "out", "-o", "m.onnx", "--site=b.csv", says="changes the numbers of 'u'")
         self.call("export", "out", "-o", "m.onnx", "--site=common")
         self.assertEqual(self.accuracy("m.onnx", self.codes("common.csv", 40)), 1)
 
@@ -98,8 +98,8 @@ class Sites(Folder):
         self.train("out", "--set=data.path=sites", "--set=strategy.personal=[layers.1.]", *SAVES)
         self.codes("new.csv", 40, ill=2)
         for model in "out", "saved":
-            self.refused("predict", model, "new.csv", says=("0 or a, 1 or b", "personal-0"))
-            self.assertEqual(self.accuracy(model, "new.csv", "--site=b"), 1)
+            self.refused("predict", model, "new.csv", says=("0 or a.csv, 1 or b.csv", "personal-0"))
+            self.assertEqual(self.accuracy(model, "new.csv", "--site=b.csv"), 1)
             self.assertEqual(self.accuracy(model, "new.csv", "--site=0"), 0)
             own = self.call("predict", f"{model}/personal-1.safetensors", "new.csv")
             self.assertEqual(own.stdout, self.call("predict", model, "new.csv", "--site=1").stdout)
@@ -148,9 +148,10 @@ class EarlierRounds(Folder):
                 (self.folder / "saved").unlink()
 
     def test_a_killed_run_has_its_checkpoint(self):
-        endless = "--set=rounds.max=1000000", "--set=rounds.patience=0", "--set=checkpoint.every=1"
+        endless = ("--set=rounds.max=1000000", "--set=rounds.patience=0",
+                   "--set=checkpoint.interval=10ms")
         with self.started("run", "s.yaml", "--report=out", *endless) as process:
-            for _ in range(5):
+            while not (self.folder / "out/unfinished/checkpoint").exists():
                 self.wait_for_line(process, "round")
         self.refused("predict", "out", "t.csv", says="name out/unfinished/checkpoint")
         self.assertIn("parameters", self.call("describe", "out/unfinished/checkpoint").stdout)
