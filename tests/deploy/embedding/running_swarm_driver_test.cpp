@@ -4,6 +4,11 @@
 
 #include <filesystem>
 #include <future>
+#include <memory>
+#include <span>
+#include <stdexcept>
+#include <utility>
+#include <vector>
 
 #include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/metrics/collector_driver.hpp"
@@ -39,6 +44,28 @@ bool mentions(const std::string& text, const char* part) {
 std::ptrdiff_t entries_in(const char* folder) {
   return std::distance(std::filesystem::directory_iterator(folder), {});
 }
+
+/// Throws at the first request for its state after `fails` has been set.
+class unsaved_node final : public optimizers::strategy {
+ public:
+  explicit unsaved_node(bool* fails) : fails_(fails) {}
+  optimizers::proposal propose(messages::round_number /*round*/) override {
+    return {.parameters = at_, .base = at_, .samples = {1}};
+  }
+  void adopt(const messages::combination& heard, messages::round_number /*round*/) override {
+    at_ = heard.parameters;
+  }
+  [[nodiscard]] optimizers::evaluation evaluate() const override { return {}; }
+  [[nodiscard]] messages::tensor parameters() const override { return at_; }
+  bool exchange(optimizers::state& /*s*/) override {
+    if (std::exchange(*fails_, false)) throw std::runtime_error("no room for the state");
+    return false;
+  }
+
+ private:
+  bool* fails_;
+  messages::tensor at_{std::span<const float>(std::vector<float>{1})};
+};
 
 }  // namespace
 
@@ -178,6 +205,20 @@ TEST_CASE("a swarm that grows keeps its model and its server optimizer") {
           doctest::Approx(expected.loss).epsilon(1e-6));  // float sums in another order
     CHECK(result.model_scope == expected.model_scope);
   }
+}
+
+TEST_CASE("a node that cannot hand over its state to a larger swarm is named in the result") {
+  bool fails = false;
+  const auto what = swarm_builder().nodes(3).build().train(
+      [&fails](messages::node_id) { return std::make_unique<unsaved_node>(&fails); });
+  const auto result = changed_after(2, training(what).max_rounds(20), [&](running_swarm& swarm) {
+    CHECK(swarm.add_nodes(1));
+    fails = true;
+  });
+  CHECK(result.nodes == 4);
+  CHECK(result.restarts == 1);
+  REQUIRE(result.warnings.size() == 1);
+  CHECK(mentions(result.warnings[0], "could not hand over its state: no room for the state"));
 }
 
 TEST_CASE("growth works with every feature in every topology, or is rejected and changes nothing" *
