@@ -194,11 +194,12 @@ void progress::note_recovery(const member_report& report) {
   const auto& saved = plan_->resumed;
   const bool has_memory = saved && report.member.value < saved->memories.size() &&
                           !saved->memories[report.member.value].empty();
-  if ((!plan_->server && !plan_->books) || has_memory) return;
-  result_.warn(run_cause::root_changed,
-               "the root has taken the model of round " + round +
-                   " from the nodes, which hold neither its optimizer's moments nor its "
-                   "reputations; hosts.backup_roots keeps those");
+  if (!plan_->server && !plan_->books) return;
+  auto text = "the root goes on from the model of round " + round;
+  text += has_memory ? ", with its optimizer's moments and its reputations as they were in round " +
+                           std::to_string(plan_->rounds_before())
+                     : ", without its optimizer's moments and its reputations";
+  result_.warn(run_cause::root_changed, text + "; hosts.backup_roots keeps those");
 }
 
 std::vector<round_report> progress::wake(time_point now) {
