@@ -49,6 +49,7 @@
 #include "optimizers/core/machine/blas_buffers.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
 #include "optimizers/core/machine/memory.hpp"
+#include "optimizers/core/model_files/input_range_file.hpp"
 #include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/core/models/partial_model.hpp"
@@ -519,6 +520,10 @@ void whole_run::add_files_beside_model() {
     of_host.model_hash = result.host_model->hash;
     auto bytes = wishes_.model_file(of_host);
     if (!bytes.empty()) input_.beside_model[optimizers::host_model_file] = std::move(bytes);
+  }
+  if (wishes_.report && wishes_.host && result.swarm_model && !ready_.data.members.empty()) {
+    if (auto range = optimizers::take_input_range(input_.inputs); !range.empty())
+      input_.beside_model[optimizers::input_range_file] = std::move(range);
   }
   if (wishes_.report && result.lacks_agreement) {
     tell(run_news::kind::remark,

@@ -15,6 +15,7 @@
 #include "deploy/report/verify_run.hpp"
 #include "messages/security/files/encrypted_input.hpp"
 #include "optimizers/core/model_files/checkpoint_files.hpp"
+#include "optimizers/core/model_files/input_range_file.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 
@@ -47,10 +48,6 @@ std::string model_file(const report_input& input, const messages::tensor& model,
 void visit_model(const report_input& input, const run_file_visitor& visit) {
   const auto& result = input.result;
   auto notes = input.inputs;
-  // A host knows only the range of its own rows, which its own model's file then has.
-  if (result.host_model) {
-    for (const char* own : {"input_min", "input_max"}) notes.erase(own);
-  }
   if (result.model.bytes().size() <= optimizers::single_file_bytes_max || input.layout.empty())
     return visit("model.safetensors",
                  model_file(input, result.model, result.model_hash, std::move(notes)));
@@ -141,8 +138,9 @@ write_result write_encoded_run_directory(
   std::string problem;  // the first; a file that has no room may leave some for the next
   fs::remove(directory / compared_runs_file, error);
   // A run that continues writes into the folder of its stop, where these would mislead.
-  for (const char* name : {optimizers::host_model_file, optimizers::no_agreed_model_file,
-                           optimizers::swarm_model_file, optimizers::prefer_swarm_model_file})
+  for (const char* name :
+       {optimizers::host_model_file, optimizers::input_range_file, optimizers::no_agreed_model_file,
+        optimizers::swarm_model_file, optimizers::prefer_swarm_model_file})
     fs::remove(directory / name, error);
   for_each_run_file(input, [&](const std::string& name, std::string_view content) {
     actors::remove_abandoned_parts(directory / name);

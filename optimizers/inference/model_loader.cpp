@@ -13,6 +13,7 @@
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/core/gradient/gradient_learner.hpp"
 #include "optimizers/core/model_files/checkpoint_files.hpp"
+#include "optimizers/core/model_files/input_range_file.hpp"
 #include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/core/model_files/own_model.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
@@ -120,6 +121,8 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   }
   if (file->metadata.contains("parts"))
     return failure{name + ": it is one part of a model; name a folder with all of them"};
+  if (const auto why = add_input_range(file_name.parent_path(), file->metadata))
+    return failure{*why};
   if (!found.warning.empty()) file->warnings.push_back(found.warning);
   if (const auto& agreed = found.signed_file; agreed != file_name) {
     const auto other = read_model_file(agreed, name);

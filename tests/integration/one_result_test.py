@@ -85,7 +85,12 @@ class OneResult(unittest.TestCase):
         self.assertEqual({one.name for one in taken.iterdir()},
                          {"model.safetensors", "result_record.json"})
         self.assertEqual(json.loads((taken / "result_record.json").read_text("utf-8")), record)
-        self.assertIn(b"input_min", (self.folder / "b/model.safetensors").read_bytes())
+        self.assertEqual((taken / "model.safetensors").read_bytes(),
+                         (self.folder / "c/model.safetensors").read_bytes())
+        (self.folder / "far.csv").write_text("x,y\n900,0\n", encoding="utf-8")
+        (self.folder / "c/input_range.json").write_text("[", encoding="utf-8")
+        self.assertIn("is damaged", self.call("predict", "c", "far.csv", status=2))
+        self.assertIn(b"input_min", (self.folder / "b/input_range.json").read_bytes())
         self.assertNotIn(b"input_min", (taken / "model.safetensors").read_bytes())
         self.assertEqual(self.call("predict", "taken", "b.csv"), self.call("predict", "b", "b.csv"))
         self.call("evaluate", "taken", "f.csv")

@@ -79,6 +79,7 @@ const std::set<std::string>& run_file_names() {
                                            "inputs.txt",
                                            "evaluations.csv",
                                            "mappings.json",
+                                           "input_range.json",
                                            "host_model.safetensors",
                                            "no_agreed_model.txt"};
   return names;
