@@ -191,6 +191,9 @@ void leaf::adopt(const messages::tensor& model, round_number r, effects& out) {
 void leaf::tell(effects& out) {
   write_down(out);
   if (telling_ != telling::told) return;
+  // Beside the root it reports no closed round, and its host must hear whether it has trained.
+  if (bucket_ && plan_->home && !plan_->root_elsewhere())
+    out.reports.push_back(made_report(member_report::kind::written));
   if (bucket_ && !bucket_->begin(take_update())) return;
   if (plan_->codec) {  // has no effect on what error feedback has packed
     const auto base = plan_->fragments().of(strategy_->parameters(), number_);

@@ -260,9 +260,9 @@ member_report participant::made_report(member_report::kind what) {
   r.round = number_;
   r.what = what;
   r.refused = std::exchange(refused_, {});
+  r.masked = std::exchange(masked_, masked_update::none);
   if (what != member_report::kind::closed) return r;
   r.worked = worked_ - std::exchange(reported_, worked_);
-  r.masked = std::exchange(masked_, masked_update::none);
   r.train_score = mine_.score.value();
   if (plan_->evaluated(number_) && plan_->judges(id_, number_)) judge_own(r);
   if (reports_unevaluated_model(*plan_, number_) && plan_->judges(id_, number_))
