@@ -108,6 +108,7 @@ class swarm {
  public:
   explicit swarm(std::shared_ptr<const actors::plan> shared, order next = first_come())
       : plan_(std::move(shared)), next_(std::move(next)) {
+    plan_->counters->last_root.store(nullptr);  // a test may run one plan several times
     for (std::uint32_t i = 0; i < plan_->graph->members(); ++i) members_.push_back(make(i, 0));
     again_.resize(members_.size());
   }

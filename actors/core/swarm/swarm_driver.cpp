@@ -413,6 +413,7 @@ void share_threads(plan& run, std::size_t threads) {
 stage_end run_stage(plan description, const run_settings& settings,
                     steady_clock::time_point wall_start, crash_log& crashes) {
   if (settings.virtual_time) let_work_take_time(description);
+  description.counters->last_root.store(nullptr);  // copies of a plan share their counters
   // Snapshots follow `checkpoint.every` alone.
   if (settings.on_checkpoint &&
       !(settings.virtual_time && description.options.checkpoint.every > 0))
