@@ -245,7 +245,7 @@ TEST_CASE("one result: protected runs agree on a model, and pool no figures") {
   for (const std::string& settings :
        {gossip + private_rows, star + private_rows, star + masked, gossip + personal,
         star + personal, star + personal + masked, "topology.kind=mesh" + personal,
-        star + personal + private_rows + "; privacy.unit=member"}) {
+        star + private_rows + "; privacy.unit=member"}) {
     CAPTURE(settings);
     const auto alone = actors::run_scenario(written_scenario(settings)).results.at(0);
     // A host knows the secrets of its nodes, so no two of them may share a bucket.
@@ -280,9 +280,12 @@ TEST_CASE("one result: islands agree on the best point of any host") {
 
 TEST_CASE("one result: hosts that stop together agree on a model") {
   using kind = actors::host_fault::kind;
+  const auto* islands =
+      "topology.kind=gossip; topology.fanout=1; objective.kind=function; objective.shared=false; "
+      "strategy.kind=pso; strategy.particles=3";
   for (const std::string settings :
        {"topology.kind=gossip", "topology.kind=ring", "topology.kind=mesh", "topology.kind=star",
-        "topology.kind=star; hosts.backup_roots=[b]"}) {
+        "topology.kind=star; hosts.backup_roots=[b]", islands}) {
     CAPTURE(settings);
     auto drawn = long_run(settings);
     drawn.host_faults = {

@@ -59,7 +59,7 @@ void node::start(time_point now, effects& out) {
     begin_fetch({number_.value + (number_.value > 0 ? 2 : 1)}, now);
     progress(now, out);
   } else if (has_state) {
-    if (fetches() && number_.value > 0) stand_in_for_closed_round();
+    if (heals() && !voting_ && number_.value > 0) stand_in_for_closed_round();
     begin(round_number{number_.value + 1}, now, out);
     progress(now, out);
   } else {

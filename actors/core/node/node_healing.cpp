@@ -30,6 +30,7 @@ void node::ask_substitutes(effects& out) {
 /// model.
 void node::stand_in_for_closed_round() {
   if (mine_.round >= number_ || asynchronous()) return;
+  if (plan_->best_wins()) mine_.score = strategy_->evaluate().loss;  // the others check that claim
   mine_ = {
       number_, number_, {}, mine_.score, plan_->fragments().of(strategy_->parameters(), number_)};
   telling_ = telling::told;
