@@ -45,7 +45,7 @@ TEST_CASE("what the first checkpoint had of its swarm is written the same for ev
       "swarm: {name: compat-plain, nodes: 3, seed: 7}\ntopology: {kind: mesh}\n"
       "rounds: {max: 1, deadline: 20s}\nmodel: {kind: softmax}\nstrategy: {kind: adam}\n"
       "data: {kind: digits, samples: 200, side: 8}\n",
-      "f.yaml", "/");
+      "f.yaml", "/", {}, starling::default_set::stored);
   REQUIRE(file);
   const auto text = to_yaml(file->options, deploy::lasting_keys(file->options));
   starling::messages::content_hash hash;

@@ -220,12 +220,15 @@ TEST_CASE("npy: pictures in bytes, wider integers or floats to 255 are those fro
     const auto set = optimizers::load_npy(
         {.inputs = folder.write("x.npy", bytes), .labels = y, .test_fraction = 0}, 3);
     REQUIRE(set);
-    return set->train->inputs;
+    // The order of the two examples follows from the hashes of the numbers as they are stored.
+    auto both = set->train->inputs;
+    if (both.front() != 0) std::ranges::rotate(both, both.begin() + 4);
+    return both;
   };
   floats parts;
   for (const auto p : pixels) parts.push_back(static_cast<float>(p) / 255);
   const floats expected = inputs(npy("<f4", "(2, 2, 2)", parts));
-  CHECK(std::is_permutation(expected.begin(), expected.end(), parts.begin()));
+  CHECK(expected == parts);
   CHECK(inputs(npy("|u1", "(2, 2, 2)", pixels)) == expected);
   CHECK(inputs(npy("|u1", "(2, 4)", pixels)) == expected);
   CHECK(inputs(npy("<i8", "(2, 4)", std::vector<std::int64_t>(pixels.begin(), pixels.end()))) ==

@@ -38,9 +38,13 @@ TEST_CASE("a site's held-out rows are found in any order, and only among its own
 }
 
 TEST_CASE("a test file is found by itself, and only evaluation.samples rows of it count") {
-  const auto splits = held_out_splits(two_sites_split(), starling::dataset::idx{}, 2);
-  CHECK(find_held_out_rows(splits, *labelled_values({13, 12})).value_or(held_out_rows()).rows ==
-        std::vector<std::size_t>{1});
+  const auto rows = [](bool takes_first_rows) {
+    const auto splits =
+        held_out_splits(two_sites_split(), starling::dataset::idx{}, 2, takes_first_rows);
+    return find_held_out_rows(splits, *labelled_values({13, 12})).value_or(held_out_rows()).rows;
+  };
+  CHECK(rows(false) == std::vector<std::size_t>{0});  // two of three, evenly spread: 3 and 13
+  CHECK(rows(true) == std::vector<std::size_t>{1});
 }
 
 TEST_CASE("the record of held-out rows keeps its format") {
