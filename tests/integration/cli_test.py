@@ -209,7 +209,7 @@ class Files(Cli):
         for old, new, says in (
                 ("nodes: 4", "ndoes: 4", ("changed.yaml:1:22: swarm.ndoes: unknown key; did you "
                                           "mean swarm.nodes?",
-                                          "(accepted: name, nodes, seed)")),
+                                          "(accepted: name, nodes, seed, starting_model)")),
                 ("30s", "5kg", ("changed.yaml:3:28: rounds.deadline", "us, ms, s, min, h")),
                 ("nodes: 4", "nodes: -4", "changed.yaml:1:29: swarm.nodes: -4 is out of range"),
                 ("mean", "frob", ("changed.yaml:7:21: aggregation.rule", "trimmed_mean")),

@@ -254,7 +254,7 @@ TEST_CASE("an unknown key is refused at its place with the nearest and the accep
             .find("f.yaml:1:20: data.partition.kimd: unknown key; did you mean "
                   "data.partition.kind? (accepted: kind, alpha, labels, examples, classes)") == 0);
   CHECK(refusal("swarm: {elephant: 1}\n") ==
-        "f.yaml:1:9: swarm.elephant: unknown key (accepted: name, nodes, seed)");
+        "f.yaml:1:9: swarm.elephant: unknown key (accepted: name, nodes, seed, starting_model)");
 }
 
 TEST_CASE("a value of the wrong type, unit or range is refused at its place") {
