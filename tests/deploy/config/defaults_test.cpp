@@ -35,7 +35,9 @@ std::string value_of(const char* path, const swarm_options& options) {
 }  // namespace
 
 TEST_CASE("defaults: a row applies only where it suits the run") {
-  CHECK(options_of("{}").defaults.applied.empty());
+  const auto applied = options_of("{}").defaults.applied;
+  REQUIRE(applied.size() == 1);
+  CHECK(applied.front().key == "checkpoint.automatic");
   const auto hosts = on_hosts("").hosts;
   CHECK(hosts.agree_on_model);
   CHECK(hosts.needs_majority());

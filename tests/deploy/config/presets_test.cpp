@@ -37,9 +37,11 @@ TEST_CASE("presets name no edition, and those of papers and benchmarks keep thei
     const auto defaults = deploy::read_swarm_text(preset.text, "", "/x")->options.defaults;
     CHECK(defaults.named_edition == 0);
     if (!measured.contains(preset.name)) continue;
-    // These two are as they were when the presets were measured.
-    for (const auto& entry : defaults.applied)
-      CHECK((entry.key == "rounds.wait_for_emulation" || entry.key == "radio.shared_medium"));
+    // Two are as they were when the presets were measured, and saving changes no result.
+    for (const auto& entry : defaults.applied) {
+      CHECK((entry.key == "rounds.wait_for_emulation" || entry.key == "radio.shared_medium" ||
+             entry.key == "checkpoint.automatic"));
+    }
   }
 }
 

@@ -94,8 +94,10 @@ aggregation:
 }
 
 TEST_CASE("an empty section, or a map with no section, is all defaults") {
-  CHECK(deploy::to_yaml(read("rounds:\n")->options) == deploy::to_yaml(swarm_options{}));
-  CHECK(deploy::to_yaml(read("{}")->options) == deploy::to_yaml(swarm_options{}));
+  swarm_options all_defaults;
+  all_defaults.checkpoint.automatic = true;
+  CHECK(deploy::to_yaml(read("rounds:\n")->options) == deploy::to_yaml(all_defaults));
+  CHECK(deploy::to_yaml(read("{}")->options) == deploy::to_yaml(all_defaults));
 }
 
 TEST_CASE("each key's default is accepted in a file beside each kind it belongs to") {

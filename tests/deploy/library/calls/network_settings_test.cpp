@@ -1,3 +1,4 @@
+#include "deploy/config/defaults.hpp"
 #include "deploy/library/calls/network_settings.hpp"
 
 #include <doctest/doctest.h>
@@ -12,8 +13,9 @@ namespace {
 
 /// The key that is rejected, or the warnings.
 std::string network_verdict(const std::string& text, bool on_hosts = true) {
-  const auto file = read_swarm_text(text, "", ".");
+  auto file = read_swarm_text(text, "", ".");
   REQUIRE(file);
+  apply_defaults(file->options, {.has_rounds = false});  // as a network does
   try {
     const auto warnings = check_network_settings(file->options, on_hosts);
     return warnings.empty() ? "" : warnings.front();
