@@ -1,9 +1,9 @@
-#include "deploy/config/defaults.hpp"
 #include "deploy/library/calls/network_settings.hpp"
 
 #include <doctest/doctest.h>
 
 #include "actors/core/plan/plug_ins.hpp"
+#include "deploy/config/defaults.hpp"
 #include "deploy/config/swarm_file.hpp"
 
 using namespace starling;
