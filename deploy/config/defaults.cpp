@@ -5,7 +5,6 @@
 #include <optional>
 #include <utility>
 
-#include "actors/core/task/held_out_rule.hpp"
 #include "deploy/config/combinations.hpp"
 #include "deploy/config/lasting_keys.hpp"
 #include "deploy/config/table_defaults.hpp"
@@ -157,15 +156,8 @@ bool has_emulated_delays(const swarm_options& o, swarm_use use) {
          o.rounds.has_default_deadline() && (o.emulates_delays() || use.own_links);
 }
 
-/// Hosts compare the key, and those of release 0.5.0 have its base value.
-/// Hosts compare the key, and those of release 0.5.0 have its base value.
-/// Hosts compare the key, and those of release 0.5.0 have its base value.
-/// Hosts compare the key, and those of release 0.5.0 have its base value.
-/// Hosts compare the key, and those of release 0.5.0 have its base value.
-/// Hosts compare the key, and those of release 0.5.0 have its base value.
 bool overlaps_in_new_run(const swarm_options& o, swarm_use /*use*/) {
-  return o.exchange.overlap && o.defaults.set == default_set::current &&
-         !actors::may_have_earlier_hosts(o);
+  return o.exchange.overlap && o.defaults.set == default_set::current;
 }
 
 bool attaches_script(const swarm_options& o, swarm_use /*use*/) {
@@ -275,7 +267,7 @@ constexpr std::array default_rows{
     default_row{"script.share_attached", "true", attaches_script,
                 "With a script, unless the model is split"},
     forced({"exchange.flush", "true", overlaps_in_new_run,
-            "With `exchange.overlap`, also in place of `auto`; not on hosts with an edition"}),
+            "With `exchange.overlap`, also in place of `auto`"}),
     default_row{"radio.shared_medium", "true", emulates_several_lora_agents,
                 "With several emulated agents on LoRa"},
 };
