@@ -115,6 +115,7 @@ nav:
   - Reference:
       - General:
           - docs/reference/swarm-file.md
+          - docs/reference/life-cycle.md
           - docs/reference/limits.md
           - docs/reference/metrics.md
           - docs/reference/aggregation.md
