@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <string>
+#include <system_error>
 #include <variant>
 
 #include "actors/core/plan/plan.hpp"
@@ -40,7 +41,11 @@ std::string check_starting_model(const swarm_options& options, const actors::plu
   }
   require_usable_start("--start-from", path, wishes);
   auto hash = hash_of_saved_model(path);
-  if (!hash.empty() && !options.starting_model.empty() && hash != options.starting_model) {
+  // A folder's swarm.yaml with that folder's own model trains on, and repeats nothing.
+  std::error_code unknown;
+  const bool trains_on = equivalent(path / "swarm.yaml", options.source_file, unknown);
+  const auto& required = options.starting_model;
+  if (!trains_on && !hash.empty() && !required.empty() && hash != required) {
     throw invalid_swarm("swarm.starting_model", path.string() +
                                                     " is another model, with the hash " + hash +
                                                     "; name the right one, or remove the key");

@@ -88,7 +88,8 @@ class Sites(Folder):
         self.assertEqual(self.accuracy("out", "new.csv", "--site=b.csv"), 1)
         self.assertEqual(self.accuracy("out", "new.csv", "--site=a.csv"), 0)
         self.assertEqual(self.accuracy("out", self.codes("c.csv", 40, header="code,v,y")), 1)
-        self.refused("export", "out", "-o", "m.onnx", "--site=b.csv", says="changes the numbers of 'u'")
+        self.refused("export", "out", "-o", "m.onnx", "--site=b.csv",
+                     says="changes the numbers of 'u'")
         self.call("export", "out", "-o", "m.onnx", "--site=common")
         self.assertEqual(self.accuracy("m.onnx", self.codes("common.csv", 40)), 1)
 
@@ -212,7 +213,8 @@ class Record(Folder):
         self.assertEqual(second["starting_model"], first["model_hash"])
         again = "run", "second/swarm.yaml", "--threads=1", "--report=again"
         self.assertIn("name it with --start-from", self.call(*again, status=2).stderr)
-        self.refused(*again, "--start-from=second", says="is another model")
+        self.refused(*again, "--start-from=second/model.safetensors", says="is another model")
+        self.call(*again, "--start-from=second")
         self.assertNotIn("NOT PRIVATE", self.call(*again, "--start-from=first").stderr)
         self.assertEqual(self.predicted("again"), self.predicted("second"))
         asked = self.call("run", "s.yaml", "--set=privacy.epsilon=0")

@@ -181,8 +181,8 @@ class Split(unittest.TestCase):
         self.finish(fleet)
         trained = fleet.result("a")
         saved = (self.folder / "a.checkpoint").read_bytes()
-        self.assertIn("it is a checkpoint", self.call("export", "a.checkpoint", "-o", "x",
-                                                      "--format=safetensors", status=2))
+        self.assertIn("holds no model", self.call("export", "a.checkpoint", "-o", "x",
+                                                  "--format=safetensors", status=2))
         self.call("export", "a", "b", "--format=safetensors", "-o", "joined")
         for name in fleet.names:
             fleet.flags[name][:2] = ["--start-from", name]
