@@ -120,10 +120,11 @@ class Mappings(Case):
             "data": {"kind": "csv", "path": "one/a.csv", "label": "y", "variables": declared}})
         self.call("run", "swarm.yaml", "--virtual-time", "--report", "net")
         self.write("new.csv", "id,x\na,999\nb,\nc,500\n")
-        for model in "net", "fit/model.results.json":
-            said = self.call("predict", model, "new.csv")
+        for model, is_mapped in ((["net"], True), (["net", "--site=common"], False),
+                                 (["fit/model.results.json"], False)):
+            said = self.call("predict", *model, "new.csv")
             self.assertEqual(*said.stdout.splitlines()[1:3])
-            self.assertIn("outside 30 to 120", said.stderr)
+            self.assertEqual("outside 30 to 120" not in said.stderr, is_mapped, model)
 
     def test_a_site_that_lacks_a_variable_gives_the_others(self):
         self.write("sites/south.mapping.yaml", MAPPING.replace("{factor: 0.5, unit: kg}", "absent"))
