@@ -190,6 +190,8 @@ inline const std::vector<other_keys> keys_not_tried{
     {"it only says when a checkpoint is written", "checkpoint.interval"},
     {"they need a run folder; tests/integration/run_folder_test.py tries them",
      "evaluation.keep_every swarm.starting_model"},
+    {"it divides the examples before there is a run; tests/integration/held_out_test.py tries it",
+     "evaluation.validate"},
     {"they name a file, a device or a rule of the program's own",
      "topology.file model.path model.embedder strategy.device aggregation.name "
      "aggregation.reputation.path checkpoint.path checkpoint.key checkpoint.passphrase"},

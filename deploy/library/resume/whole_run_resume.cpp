@@ -156,6 +156,10 @@ void whole_run::find_own_checkpoint() {
   const auto found =
       unfinished_checkpoint(options_, checkpoints_, wishes_.host ? wishes_.host->name : "");
   if (!found) return reject_other_unfinished_run();
+  // The values of another program are of no use, and `keep_newer_checkpoint` keeps them.
+  if (const auto change = options_.has_shared_search() ? compare_inputs(*found) : "";
+      !change.empty())
+    return tell(run_news::kind::warning, "a new run begins: " + change, {run_cause::began_again});
   wishes_.resume = path;
   recording_.resumed_from = path.string();
   if (wishes_.before_list_change) return;
@@ -311,9 +315,9 @@ std::string whole_run::compare_inputs(const actors::checkpoint& saved) const {
   const auto text = *change + " since round " + std::to_string(saved.round.value);
   if (options_.has_shared_search()) {
     return *change + " since the checkpoint, whose values no longer hold" +
-           (wishes_.restart_if_changed
+           (wishes_.restart_if_changed || !wishes_.resume
                 ? ""
-                : "\nhint: delete the checkpoint to begin anew, or undo the change to continue");
+                : "\nhint: leave out --resume to begin anew, or undo the change to continue");
   }
   if (saved.round.value >= options_.rounds.max) return text + ", which was the last";
   if (!options_.script.enabled()) return {};  // the run compares the rows that it reads itself
