@@ -112,13 +112,14 @@ class Course:
         records = [result["result_record"]["sites"] for result in self.results()]
         require(all(record == records[0] for record in records), f"the records are {records}")
         for site, signed in zip(self.sites, records[0], strict=True):
-            trained = rounds
-            if site not in self.survivors:
-                trained -= max(one.lives[1][0] for one in self.survivors) - 1 - max(site.lives[0])
+            missed = [0]
+            if site not in self.survivors:  # the others may have gone on from different rounds
+                missed = [one.lives[1][0] - 1 - max(site.lives[0]) for one in self.survivors]
             is_slow = site.names[0] in self.place.workload.slow_sites
-            least = 1 if is_slow else trained - COUNT_SHORTFALL_MAX
-            require(least <= signed["rounds"] <= min(rounds, trained + COUNT_EXCESS_MAX),
-                    f"it has trained in {trained} rounds, but the record has {signed}")
+            least = 1 if is_slow else rounds - max(missed) - COUNT_SHORTFALL_MAX
+            most = min(rounds, rounds - min(missed) + COUNT_EXCESS_MAX)
+            require(least <= signed["rounds"] <= most,
+                    f"it has missed {missed} of {rounds} rounds, but the record has {signed}")
 
     def check_save(self):
         """A stop loses no closed round. Sites may stop in neighbouring rounds."""
