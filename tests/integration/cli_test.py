@@ -485,7 +485,8 @@ class Ends(Cli):
         self.assertEqual(result["stopped_by"], "interrupted")
         self.assertGreaterEqual(result["rounds"], 3)
         self.assertEqual(len(result["per_round"]), result["rounds"])
-        self.assertEqual({path.name for path in (self.folder / "run").iterdir()}, RUN_FILES)
+        self.assertEqual({path.name for path in (self.folder / "run").iterdir()},
+                         {*RUN_FILES, "unfinished"})
 
     def test_an_interrupt_writes_what_there_is(self):
         self.check_interrupted([], signal.SIGINT)

@@ -139,7 +139,7 @@ class Encryption(Compliance):
         self.refused("decrypt", "canary.csv", *key, "-o", "out", says="not encrypted")
 
     def test_commands_that_cannot_keep_the_promise_reject_it(self):
-        self.refused("run", "small.yaml", says=("compliance.log_access", "--report"))
+        self.refused("run", "small.yaml", "--no-report", says=("compliance.log_access", "--report"))
         self.refused("sweep", "small.yaml", "--over", "swarm.seed=1,2", says="compliance.encrypt")
         self.write("fleet.yaml", "swarm: small.yaml\n"
                    "hosts: [{name: a, at: here, directory: a, key: a.key}]\n")

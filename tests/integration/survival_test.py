@@ -46,7 +46,7 @@ class Survival(cli_test.Cli):
     def endless(self, *words, before=(), stdout=subprocess.DEVNULL, **environment):
         process = subprocess.Popen(
             [*before, self.starling, "run", "small.yaml", *cli_test.ENDLESS, "--json", "out.json",
-             "--progress", "0", *words], cwd=self.folder, text=True, stdout=stdout,
+             "--progress", "0", "--restart", *words], cwd=self.folder, text=True, stdout=stdout,
             stderr=subprocess.PIPE,
             env=cli_test.clean_environment(**environment))
         try:
@@ -217,7 +217,7 @@ class Checkpoints(Survival):
     def test_a_disk_that_is_full_costs_the_checkpoints_and_is_told_once(self):
         limit = lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (50_000, 50_000))
         done = self.shell('"$0" run small.yaml --json out.json ' + " ".join(KEPT) +
-                          " --set rounds.max=10", preexec_fn=limit)
+                          " --set rounds.max=10 --no-report", preexec_fn=limit)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(done.stderr.count("cannot be written"), 1, done.stderr)
         self.assertIn("checkpoint of round 1: ", done.stderr)
@@ -227,7 +227,8 @@ class Checkpoints(Survival):
 
     def test_where_no_result_can_be_written_it_is_told(self):
         limit = lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (10, 10))
-        done = self.shell('"$0" run small.yaml --quiet --json out.json', preexec_fn=limit)
+        done = self.shell('"$0" run small.yaml --quiet --no-report --json out.json',
+                          preexec_fn=limit)
         self.assertEqual(done.returncode, 1)
         self.assertEqual(done.stderr, "starling: out.json: cannot be written: File too large\n")
         self.assertEqual(json.loads(done.stdout)["rounds"], 3)

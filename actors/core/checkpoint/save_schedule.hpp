@@ -3,7 +3,7 @@
 #include <functional>
 #include <memory>
 
-#include "actors/core/checkpoint/save_pace.hpp"
+#include "actors/core/checkpoint/save_pace_driver.hpp"
 #include "actors/core/plan/plan.hpp"
 
 namespace starling::actors {

@@ -5,7 +5,7 @@
 #include <stdexcept>
 
 #include "actors/core/checkpoint/archive.hpp"
-#include "actors/core/checkpoint/save_pace.hpp"
+#include "actors/core/checkpoint/save_pace_driver.hpp"
 #include "actors/core/node/participant.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "optimizers/core/gradient/integer_update.hpp"

@@ -6,6 +6,7 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/audit/manifest/manifest.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 
@@ -84,9 +85,11 @@ unfinished_folder::unfinished_folder(std::filesystem::path run_folder,
     : run_folder_(std::move(run_folder)), lock_(std::move(lock)), is_new_(is_new) {}
 
 unfinished_folder::~unfinished_folder() {
+  std::error_code error;
+  // A start that was rejected has written nothing here, so no run is to return to this folder.
+  if (is_new_ && !exists(run_folder_ / actors::audit_log_file, error)) saved_to_.clear();
   release(true);
-  std::error_code not_empty;
-  if (is_new_) std::filesystem::remove(run_folder_, not_empty);
+  if (is_new_) std::filesystem::remove(run_folder_, error);  // only while it is empty
 }
 
 void unfinished_folder::release(bool can_continue) {

@@ -3,7 +3,7 @@
 #include <exception>
 
 #include "actors/core/checkpoint/archive.hpp"
-#include "actors/core/checkpoint/save_pace.hpp"
+#include "actors/core/checkpoint/save_pace_driver.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"

@@ -1,4 +1,4 @@
-#include "actors/core/checkpoint/save_pace.hpp"
+#include "actors/core/checkpoint/save_pace_driver.hpp"
 
 #include <doctest/doctest.h>
 
