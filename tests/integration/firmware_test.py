@@ -71,7 +71,7 @@ class Firmware(unittest.TestCase):
     def run_swarm(self, *sets, virtual=True, status=0):
         return json.loads(self.call(
             self.starling, "run", "swarm.yaml", "--json", "-", *["--virtual-time"] * virtual,
-            *(f"--set={one}" for one in sets), status=status) or "null")
+            "--restart", *(f"--set={one}" for one in sets), status=status) or "null")
 
     def boot(self, image, serial, *more, **streams):
         return self.start("qemu-system-arm", "-M", image.parent.name, "-kernel", image,

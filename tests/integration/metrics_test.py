@@ -47,7 +47,7 @@ class Metrics(cli_test.Cli):
     def running(self, *words):
         """An endless run, the port of its metrics, and proof that it outlived the block."""
         with self.started("run", "small.yaml", *cli_test.ENDLESS, "--json", "out.json", "--metrics",
-                          "127.0.0.1:0", *words) as process:
+                          "127.0.0.1:0", "--restart", *words) as process:
             port = int(self.wait_for_line(process, "metrics on port").split()[-1])
             self.wait_for_line(process, "round 1/")
             yield process, port

@@ -49,6 +49,8 @@ class Folder:
 
     def run(self, *flags, status=0):
         """A flag KEY=VALUE sets that key. Returns the result, and keeps stderr in `said`."""
+        if not any(str(one).startswith("--resume") for one in flags):
+            flags = ("--restart", *flags)  # an earlier run here may have failed or been stopped
         done = subprocess.run(self.words(*flags), cwd=self.path, env=self.environment, text=True,
                               capture_output=True, timeout=600)
         self.said = done.stderr

@@ -44,7 +44,7 @@ class Programs(standing.Standing):
     def run_with(self, fault, *settings, status=0):
         (self.folder / "swarm.yaml").write_text(SWARM)
         return self.call(*planted(fault), "starling", "run", "swarm.yaml", "--quiet", "--json=-",
-                         *(f"--set={one}" for one in settings), status=status)
+                         "--restart", *(f"--set={one}" for one in settings), status=status)
 
     def fleet(self, fault, scheme="", swarm=ON_HOSTS, faulty=1):
         ports = hosts.free_ports(4)
