@@ -72,7 +72,8 @@ class LocalMembers:
         first = self._hooks.get(self._first)
         if plan.adapters_only and first and (count := first.not_in_adapter()):
             plan.reject(f"adapters_only: PEFT's adapter file would lack {count} trained "
-                        "parameters; list their modules in modules_to_save, or save the whole model")
+                        "parameters; list their modules in modules_to_save, or save the "
+                        "whole model")
 
     def agree_on_start(self, source: Source | None,
                        exchange: Callable[[bytes], bytes | None] | None) -> None:
