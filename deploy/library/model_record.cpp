@@ -3,6 +3,7 @@
 #include <utility>
 #include <variant>
 
+#include "actors/core/task/held_out_rule.hpp"
 #include "actors/core/task/learning.hpp"
 #include "actors/core/task/pretrained_task.hpp"
 #include "deploy/library/extension/installed_model.hpp"
@@ -46,6 +47,7 @@ void record_model(const swarm_options& options, const actors::plug_ins& own,
   if (!ready.learned || !data.train) return;
   report.inputs[optimizers::reader_key] = optimizers::reader_text(
       data.schema ? reader_version::v3 : or_latest(optimizers::reader_of(options.data)));
+  report.inputs[actors::held_out_rule_note] = actors::held_out_rule_text(options);
   report.table = data.table;
   const auto& train = *data.train;
   if (!own.learned && !own.make_learned) {

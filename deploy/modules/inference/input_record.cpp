@@ -5,7 +5,6 @@
 #include <system_error>
 #include <variant>
 #include <vector>
-#include "actors/core/task/held_out_rule.hpp"
 
 #include "actors/core/task/learning.hpp"
 #include "deploy/library/extension/start_model.hpp"
@@ -82,9 +81,7 @@ void record_inputs(const swarm_options& options, const actors::plug_ins& own,
     report.inputs.merge(optimizers::policy_metadata(trained.shape()));
   }
   const auto& data = ready.data;
-  if (!ready.learned || !data.train) return;
-  report.inputs[actors::held_out_rule_note] = actors::held_out_rule_text(options);
-  if (own.data) return;
+  if (!ready.learned || !data.train || own.data) return;
   report.inputs.merge(optimizers::notes_on_inputs(unit_factors_of(options, *data.train, host), {}));
   report.inputs.merge(optimizers::notes_on_table_format(options.data));
   if (const auto mappings = mappings_of_tables(options, host); !mappings.empty())
