@@ -150,7 +150,7 @@ def test_a_failure_says_what_and_where_and_leaves_no_process(folder, fault, word
 
 
 def test_a_failure_after_the_loop_keeps_the_result(folder):
-    assert folder.run("--config=fault=tail")["stopped_by"] == "rounds_done"
+    assert folder.run("--config=fault=tail", status=1)["stopped_by"] == "rounds_done"
     assert "OSError: the disk is elsewhere" in folder.said
 
 
