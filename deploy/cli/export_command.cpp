@@ -15,6 +15,8 @@
 #include "deploy/library/model_choice.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/core/model_files/checkpoint_files.hpp"
+#include "optimizers/core/model_files/input_range.hpp"
+#include "optimizers/core/model_files/input_range_file.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/networks/pretrained/transformers_export.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
@@ -36,8 +38,14 @@ struct export_arguments {
 int write_onnx(const export_arguments& a) {
   if (!a.parts.empty()) return refuse("--format: parts are joined as transformers or safetensors");
   if (const auto why = unwritable_file(a.output); !why.empty()) return refuse("-o: " + why);
-  const auto model = load_model(a.model, a.site);
+  auto model = load_model(a.model, a.site);
   if (!model) return refuse(model.error());
+  // The graph is the same from every host's folder, and shows no host's extreme values.
+  std::error_code unknown;
+  const std::filesystem::path given = a.model;
+  const auto folder = is_directory(given, unknown) ? given : given.parent_path();
+  if (exists(folder / optimizers::input_range_file, unknown))
+    model->range = optimizers::assumed_input_range(model->schema.scaling);
   const auto file = optimizers::modules().to_onnx(*model, a.site);
   if (!file) return refuse(a.model + ": " + file.error());
   if (a.site.empty() && model->units.differ_by_site()) {
