@@ -22,7 +22,7 @@ nlohmann::json script_member::prepare(nlohmann::json question,
 }
 
 optimizers::proposal script_member::propose(messages::round_number round) {
-  optimizers::proposal out{.parameters = adopted_, .base = adopted_, .samples = {}};
+  optimizers::proposal out{.parameters = adopted_, .base = adopted_, .samples = {1}};
   last_fit_ = {};
   if (!script_.trains) return out;
   try {
