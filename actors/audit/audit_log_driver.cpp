@@ -9,6 +9,7 @@
 #include <sodium/core.h>
 #include <sodium/randombytes.h>
 
+#include "actors/core/spawn/thread_check_driver.hpp"
 #include "messages/text/base64.hpp"
 #include "messages/threads/thread_driver.hpp"
 
@@ -68,6 +69,7 @@ audit_log::audit_log(audit_log_options options)
     report(text);
     return messages::after_failure::end;
   };
+  require_threads(1);
   worker_ = messages::start_thread(give_up, [this] { work(); });
 }
 
