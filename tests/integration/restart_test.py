@@ -175,7 +175,7 @@ class Restarts(standing.Standing):
 
     def test_a_requested_stop_exits_with_0_only_where_that_is_asked_for(self):
         for flags, status in ((), 1), (("--exit-zero-on-stop",), 0):
-            process = self.start("starling", "run", "small.yaml", *ENDLESS, *flags)
+            process = self.start("starling", "run", "small.yaml", "--restart", *ENDLESS, *flags)
             self.says(process, "round 1/")
             process.send_signal(signal.SIGTERM)
             self.assertEqual(process.wait(60), status, process.log())

@@ -189,7 +189,8 @@ class OneProcess(Verify):
         self.assertIn("out.txt is not covered", self.call("verify", "run").stdout)
 
     def test_options_that_can_have_no_effect_are_rejected(self):
-        self.refused("run", "small.yaml", "--key", "own.key", says="--key: there is no report")
+        self.refused("run", "small.yaml", "--key", "own.key", "--no-report",
+                     says="--key: there is no report")
         self.refused("run", "small.yaml", "--key", "own.key", "--report", "run", says="own.key")
         self.assertFalse((self.folder / "run").exists())
         self.refused("verify", "small.yaml", "--json", says="need a run folder")

@@ -89,7 +89,8 @@ def test_a_ring_of_hosts_ends_with_the_model_of_one_process(tmp_path):
     results = [one.result() for one in run_hosts(tmp_path, train, (1, 3, 1), "ring")]
     alone = starling.Swarm(tmp_path / "swarm.yaml").train(Site)
     assert alone.swarm_model.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
-    assert len({one.host_model.arrays()["w"].tobytes() for one in results}) == 3
+    own_models = [one.host_model or one for one in results]  # none if it equals the swarm's
+    assert len({one.arrays()["w"].tobytes() for one in own_models}) == 3
     for result in results:
         assert result.swarm_model.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
         assert result.arrays()["w"].tolist() == alone.arrays()["w"].tolist()

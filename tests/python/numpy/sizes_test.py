@@ -15,7 +15,8 @@ def program(*words):
 
 def test_describe_estimates_what_the_command_does(tmp_path):
     file = tmp_path / "swarm.yaml"
-    file.write_text("model: {kind: mlp, layers: [784, 2000, 10]}\ndata: {samples: 100}\n")
+    file.write_text("model: {kind: mlp, layers: [784, 2000, 10]}\ndata: {samples: 100}\n"
+                    "checkpoint: {path: state}\n")  # without a path, only the command saves
     assert starling.Swarm(file).describe(threads=3) == json.loads(
         program("describe", file, "--json", "--threads", 3))
 
