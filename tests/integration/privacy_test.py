@@ -118,7 +118,8 @@ class Privacy(unittest.TestCase):
             (self.folder / "a.csv").write_text(rows)
             self.run_hosts(*SEEDED)
             sent = list(messages(self.folder / "sent"))
-            runs.append((self.fleet.result("a")["model_hash"], public_parts(sent)))
+            model_hash = self.fleet.result("a")["model_hash"]
+            runs.append((model_hash, public_parts(sent, model_hash)))
         self.assertNotEqual(runs[0][0], runs[1][0])
         self.assertEqual(runs[0][1], runs[1][1])
         self.assertEqual(sum("model_update" in part for part in runs[0][1]), 6)
@@ -229,7 +230,7 @@ def shown_epsilons(log):
             if line.startswith("round ") and "live" in line]
 
 
-def public_parts(sent):
+def public_parts(sent, model_hash):
     """What was sent, without tensors, times and signatures; how often depends on timing."""
     letter, status, notices, posting, update, report, signature = 0, 1, 5, 6, 1, 2, 3
     parts = set()
@@ -245,7 +246,7 @@ def public_parts(sent):
             del figures[3:6]
             for site in record[-1] if what == report else ():
                 del site[2]  # likewise
-            text = "" if what == signature else text
+            text = "" if what == signature else text.replace(model_hash, "")
             # Without the nonce, the run id and the hash of the noisy model.
             parts.add(f"agreement {what} {number} {size} {text} {record[2:]} {figures}")
         elif kind == posting and body[3] == "starling/channel/1":  # of the sockets
