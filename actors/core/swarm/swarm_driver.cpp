@@ -315,7 +315,7 @@ stage_end run_actors(plan description, const run_settings& settings, const work_
   const system_of_run runtime(description, settings);
   auto& owner = runtime.owner();
   auto& system = owner.system();
-  const auto shared = started_plan(std::move(description), settings, system.clock().now());
+  auto shared = started_plan(std::move(description), settings, system.clock().now());
   auto promise = std::make_shared<std::promise<run_result>>();
   auto done = promise->get_future();
   running_actors run(make_wiring(owner, shared, settings));

@@ -331,15 +331,16 @@ messages::result<std::filesystem::path, std::string> run_recorder::write_files(
 
 std::string run_recorder::sign_directory() {
   auto problem = log_->close();
-  if (!problem.empty()) return problem;
+  if (!problem.empty() || !options_.directory) return problem;
+  const auto& directory = *options_.directory;
   std::error_code unknown;
-  for (const auto& entry : std::filesystem::directory_iterator(*options_.directory, unknown)) {
+  for (const auto& entry : std::filesystem::directory_iterator(directory, unknown)) {
     const auto name = actors::manifest_name(entry.path().filename().native());
     if ((name.starts_with("earlier.") || name == unfinished_folder_name) &&
         entry.is_directory(unknown))
       options_.unlisted.push_back(name + '/');
   }
-  problem = actors::write_manifest(*options_.directory, options_.signer, options_.unlisted);
+  problem = actors::write_manifest(directory, options_.signer, options_.unlisted);
   return problem.empty() ? unwritten_model_ : problem;
 }
 
