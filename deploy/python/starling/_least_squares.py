@@ -40,9 +40,10 @@ class Moments:
 
     @classmethod
     def zeros(cls, columns: int, targets: int) -> Moments:
-        shapes = (columns, targets, (targets, columns), (), columns, targets, (columns, columns),
-                  (targets, columns), _COUNTING_NODES)
-        return cls(*map(np.zeros, shapes))
+        shapes: list[int | tuple[int, ...]] = [
+            columns, targets, (targets, columns), (), columns, targets, (columns, columns),
+            (targets, columns), _COUNTING_NODES]
+        return cls(*(np.zeros(shape) for shape in shapes))
 
     @classmethod
     def of_arrays(cls, arrays: Mapping[str, Any]) -> Moments:

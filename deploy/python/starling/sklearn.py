@@ -248,7 +248,8 @@ class Member(NumPyClient):
         return np.argsort(self._columns) if self._columns else slice(None)
 
     def _slope(self) -> Array:
-        return np.atleast_2d(self._estimator.coef_)[:, self._column_order()]
+        slope: Array = np.atleast_2d(self._estimator.coef_)[:, self._column_order()]
+        return slope
 
     def _as_numbers(self, y: Array) -> tuple[Array, Array]:
         """Returns the targets of least squares, and each row's weight."""
