@@ -225,8 +225,8 @@ TEST_CASE("defaults: a struct gets them too, and keeps what the program has set"
 
 TEST_CASE("defaults: a value is withdrawn when the program changes the run") {
   auto options = on_hosts("");
-  SUBCASE("to a private one") {
-    options.privacy.epsilon = 3;
+  SUBCASE("to a split model") {
+    options.split.parts = 2;
     deploy::apply_defaults(options);
   }
   SUBCASE("to a search") {
