@@ -79,6 +79,7 @@ struct agent_status {
 
 /// An image before release 0.5 sends it without `features`, and is rejected for that.
 struct set_up_status {
+  // NOLINTNEXTLINE(performance-enum-size): bits of `features`
   enum : std::uint32_t { takes_addresses = 1, takes_broadcasts = 2, has_model = 4, can_keep = 8 };
   agent_status status;
   std::uint32_t features = 0;
