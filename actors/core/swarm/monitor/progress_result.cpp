@@ -320,7 +320,10 @@ void progress::describe_model(run_result& into) const {
                                                          unknown_figure, into.model}
                                        : evaluate_model(into.model, round);
     if (replaced && plan_->metrics) figures.metrics.merge(plan_->metrics(into.model));
-    if (!replaced) figures.metrics.merge(into.metrics);
+    for (const auto& [name, value] : into.metrics) {
+      // Those of training describe the last round, whichever model is the result.
+      if (!replaced || name.starts_with("train_")) figures.metrics.emplace(name, value);
+    }
     take_figures(figures, into);
   }
   if (into.rounds > 0 && plan_->options.rounds.patience > 0 && plan_->starts_trained &&
