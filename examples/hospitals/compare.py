@@ -15,7 +15,7 @@ HERE = pathlib.Path(__file__).parent
 def accuracies(starling: str, *words: str) -> dict[str, float]:
     """By hospital: the share of its held-out rows that the model gets right."""
     done = subprocess.run([starling, "run", str(HERE / "swarm.yaml"), "--quiet", "--json", "-",
-                           *words], check=True, capture_output=True, text=True)
+                           "--no-report", *words], check=True, capture_output=True, text=True)
     members = json.loads(done.stdout)["held_out"]["members"]
     return {m["name"]: m["right"] / m["examples"] for m in members}
 

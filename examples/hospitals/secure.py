@@ -13,7 +13,8 @@ HERE = pathlib.Path(__file__).parent
 
 
 def run(starling: str, swarm: str, *words: str) -> Any:
-    done = subprocess.run([starling, "run", str(HERE / swarm), "--quiet", "--json", "-", *words],
+    done = subprocess.run([starling, "run", str(HERE / swarm), "--quiet", "--json", "-",
+                           "--no-report", *words],
                           check=True, capture_output=True, text=True)
     return json.loads(done.stdout)
 

@@ -15,7 +15,7 @@ BUDGETS = (0.1, 0.3, 1.0, 3.0, 10.0)
 def train(starling: str, budget: float) -> tuple[float, float]:
     """Returns the epsilon that a run has spent, and its accuracy."""
     swarm = pathlib.Path(__file__).with_name("swarm.yaml")
-    done = subprocess.run([starling, "run", str(swarm), "--quiet", "--json", "-",
+    done = subprocess.run([starling, "run", str(swarm), "--quiet", "--json", "-", "--no-report",
                            "--set", f"privacy.epsilon={budget}", "--set", "evaluation.every=0"],
                           stdout=subprocess.PIPE, text=True, check=True)
     result = json.loads(done.stdout)
