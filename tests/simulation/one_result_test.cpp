@@ -182,7 +182,12 @@ TEST_CASE("one result: a round without a site does not stay the best one once th
     auto results = actors::run_scenario(drawn).results;
     std::erase_if(results, [](const run_result& one) { return !one.succeeded(); });
     REQUIRE(results.size() == 5);
-    const auto& record = results.front().agreed.value().record;
+    const auto& agreed = results.front().agreed;
+    if (!agreed) {
+      FAIL_CHECK("the hosts have no record");
+      continue;
+    }
+    const auto& record = agreed->record;
     CHECK(record.best_round > record.rounds - record.sites.at(0).rounds);
     for (const auto& one : results) CHECK(one.best_round == record.best_round);
   }
@@ -242,10 +247,15 @@ TEST_CASE("one result: protected runs agree on a model, and pool no figures") {
   const std::string masked = "; secure_aggregation.enabled=true";
   const std::string star = "topology.kind=star";
   const std::string gossip = "topology.kind=gossip";
-  for (const std::string& settings :
-       {gossip + private_rows, star + private_rows, star + masked, gossip + personal,
-        star + personal, star + personal + masked, "topology.kind=mesh" + personal,
-        star + private_rows + "; privacy.unit=member"}) {
+  const std::vector<std::string> all{gossip + private_rows,
+                                     star + private_rows,
+                                     star + masked,
+                                     gossip + personal,
+                                     star + personal,
+                                     star + personal + masked,
+                                     "topology.kind=mesh" + personal,
+                                     star + private_rows + "; privacy.unit=member"};
+  for (const auto& settings : all) {
     CAPTURE(settings);
     const auto alone = actors::run_scenario(written_scenario(settings)).results.at(0);
     // A host knows the secrets of its nodes, so no two of them may share a bucket.
