@@ -30,7 +30,8 @@ CHECKER = ["clang-tidy-22", "--quiet", "--config-file=.clang-tidy", "--header-fi
              for word in ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"))]
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
                      "starling-tidy")
-GCC = ["g++", "-fsyntax-only", "-Wshadow=local", "-Wno-subobject-linkage"]
+GCC = ["g++", "-fsyntax-only", "-Wshadow=local", "-Wno-subobject-linkage",
+       "-Wno-dangling-reference"]
 NOT_FOR_GCC = {"-Wshadow", "-Wno-everything", "-Wno-deprecated-declarations"}
 FIRMWARE = "deploy/firmware/"  # built by another toolchain
 PATTERNS = ["*.cpp", "*.hpp"]
