@@ -25,7 +25,6 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/retired_keys.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/library/agreed_figures.hpp"
 #include "deploy/library/divergence.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/extension/start_inputs.hpp"
@@ -500,7 +499,6 @@ void whole_run::complete(run_result outcome, bool external) {
   if (found.found() && !result.warnings.empty())
     found.advice.insert(found.advice.begin(), "first check the warning below");
   result.diagnosis = input_.diagnosis = to_string(found);
-  take_pooled_figures(result);  // a diagnosis compares with guessing on this host's rows
   emit_ending(result, !found.found()       ? run_cause::unspecified
                       : found.has_diverged ? run_cause::diverged
                                            : run_cause::learned_nothing);

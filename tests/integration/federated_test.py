@@ -144,8 +144,7 @@ class Federated(unittest.TestCase):
         self.assertLess(result["loss"], 3)  # guessing: 5.5
         own, = (one for one in result["held_out"]["members"] if one["name"] == "ant")
         self.assertEqual(own["examples"], result["held_out"]["examples"])
-        self.assertAlmostEqual(own["right"] / own["examples"], result["metrics"]["host_accuracy"],
-                               places=6)
+        self.assertAlmostEqual(own["right"] / own["examples"], result["accuracy"], places=6)
 
     def test_personal_models_are_left_to_be_asked(self) -> None:
         self.call("run", "swarm.yaml", "--report", "out", *flags("strategy.personal=[layers.1]"))

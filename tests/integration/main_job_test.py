@@ -83,9 +83,8 @@ class MainJob(Cli):
                                     lambda site: [f"--data=data/{site}.csv"])
         for site, run in runs.items():
             evaluated = self.accuracy(site, f"data/{site}.csv", "--held-out")
-            own = run["metrics"]["host_accuracy"]  # the run's is that of all sites
-            print(f"hospitals, {site}: run {own}, evaluate {evaluated}")
-            self.assertAlmostEqual(evaluated, own, places=6)  # one is a float32
+            print(f"hospitals, {site}: run {run['accuracy']}, evaluate {evaluated}")
+            self.assertAlmostEqual(evaluated, run["accuracy"], places=6)  # one is a float32
             self.assertGreater(evaluated, 0.7)  # 0.585 at south without its unit factor
 
     def test_mnist(self):

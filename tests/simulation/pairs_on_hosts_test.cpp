@@ -61,8 +61,7 @@ TEST_CASE("pairs on two hosts end with the bits of one process" * doctest::test_
     for (const auto& host : hosts) {
       CHECK_MESSAGE(host.stopped_by == stop_reason::rounds_done, host.detail);
       CHECK(std::isfinite(host.loss));
-      const auto of_host = host.metrics.count("host_loss") + host.metrics.count("host_accuracy");
-      CHECK(host.metrics.size() - of_host == alone.metrics.size());
+      CHECK(host.metrics.size() == alone.metrics.size());
     }
     CHECK(hosts[0].model_hash == alone.model_hash);
     for (const auto& host : std::span(hosts).first(alone.swarm_model ? 2 : 0)) {

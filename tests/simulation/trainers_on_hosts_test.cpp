@@ -62,11 +62,9 @@ TEST_CASE_FIXTURE(uneven_trainers, "hosts pool the figures of trainer actors as 
       REQUIRE_MESSAGE(host.succeeded(), host.detail);
       CHECK(host.swarm_model.value().parameters == alone.model);
       CHECK(host.swarm_model.value().loss == doctest::Approx(alone.loss));
-      CHECK(host.model == alone.model);
-      CHECK(host.loss == doctest::Approx(alone.loss));
       CHECK(host.warnings.empty());
     }
-    CHECK(hosts[0].metrics.at("host_loss") != doctest::Approx(hosts[1].metrics.at("host_loss")));
+    CHECK(hosts[0].loss != doctest::Approx(hosts[1].loss));
   }
 }
 

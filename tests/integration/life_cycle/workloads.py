@@ -115,8 +115,7 @@ class Workload:
 
     def mean_at(self, result, name, sites, by_site):
         """A folder's figure, and the mean of the sites' values, each with its number of rows."""
-        is_pooled = self.row.protection in ("none", "robust_rule")  # the others hide figures
-        values, rows = zip(*(by_site[site] for site in (self.sites if is_pooled else sites)))
+        values, rows = zip(*(by_site[site] for site in sites))
         if self.row.protection == "robust_rule":  # it bounds what each site claims
             return result[name], min(max(result[name], min(values)), max(values))
         return result[name], statistics.fmean(values, rows)
