@@ -91,11 +91,10 @@ def test_a_ring_of_hosts_ends_with_the_model_of_one_process(tmp_path):
     assert alone.swarm_model.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
     own_models = [one.host_model or one for one in results]  # none if it equals the swarm's
     assert len({one.arrays()["w"].tobytes() for one in own_models}) == 3
-    assert len({one.loss for one in results}) == 3
     for result in results:
         assert result.swarm_model.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
         assert result.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
-        assert result.swarm_model.loss == pytest.approx(alone.loss)
+        assert result.loss == result.swarm_model.loss == pytest.approx(alone.loss)
     results[0].save(tmp_path / "saved")
     assert [file.read_bytes() for file in tmp_path.glob("*.out/model.safetensors")
             ] == [(tmp_path / "saved").read_bytes()] * 3
