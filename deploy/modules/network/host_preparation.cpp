@@ -145,16 +145,15 @@ class host_meeting {
                                        " numbers, and this host's has " +
                                        std::to_string(own_.initial.size()));
     }
+    if (wishes_.start_from) {
+      throw invalid_swarm("--start-from",
+                          "all trainers begin with the first host's model, and that is another; "
+                          "give the same model to the first host");
+    }
     messages::tensor first(own_.initial.size());
     std::memcpy(first.mutate().data(), bytes.data(), bytes.size());
     actors::start_clients_from(std::move(first), own_);
-    if (wishes_.start_from) {
-      wishes_.tell(run_news::kind::warning,
-                   "start_from has no effect on this host: all begin with the first host's model",
-                   {run_cause::ignored_setting});
-    } else {
-      wishes_.tell(run_news::kind::remark, "the trainers begin with the first host's model");
-    }
+    wishes_.tell(run_news::kind::remark, "the trainers begin with the first host's model");
   }
 
   void prepare_agreed(messages::result<agreed_host, host_error> agreed) {

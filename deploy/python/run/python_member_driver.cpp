@@ -52,6 +52,7 @@ bool python_member::with_object(const Use& use) const {
   if (errors.flag()) return false;
   try {
     if (!object_) object_ = share((*context_->make)(node_.value));
+    if (std::exchange(lacks_state_, false)) warn_of_missing_state(*context_);
     if (const auto state = std::exchange(state_to_load_, std::nullopt)) {
       object_->attribute("load_state")(to_bytes(*state));
     }
@@ -135,7 +136,8 @@ void python_member::restore(optimizers::state& s) {
   std::uint64_t worked = 0;
   s.exchange(worked);
   worked_ = {worked & ~state_follows};
-  if ((worked & state_follows) == 0) return warn_of_missing_state(*context_);
+  lacks_state_ = (worked & state_follows) == 0;
+  if (lacks_state_) return;
   std::uint64_t size = 0;
   s.exchange(size);
   if (size > s.left()) return s.refuse();

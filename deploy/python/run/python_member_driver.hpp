@@ -66,6 +66,7 @@ class python_member final : public optimizers::external_member {
   std::shared_ptr<optimizers::private_steps> steps_;
   mutable shared_object object_;
   mutable std::optional<std::vector<std::byte>> state_to_load_;
+  mutable bool lacks_state_ = false;  ///< Told at the first call: the checkpoint may yet not fit.
 };
 
 }  // namespace starling::python

@@ -86,12 +86,9 @@ class Member(NumPyClient):
             self._estimator = _sklearn.clone(estimator)
         self._settings = self._estimator.get_params()
         self._initialise()
-        if self._training is Training.MOMENTS:
-            if (found := self._train[0].shape[1]) > _least_squares.COLUMNS_MAX:
-                raise ValueError(f"X: {type(estimator).__name__} takes at most "
-                                 f"{_least_squares.COLUMNS_MAX} columns, found {found}; use an "
-                                 "SGD estimator")
-            self._join_run = self._require_exact_mean
+        self._sends_moments = self._training is Training.MOMENTS
+        if self._sends_moments:
+            self._join_run = self._choose_form
 
     def fitted(self, result: Result | Model | Mapping[str, Any]) -> Any:
         """Returns a new estimator with the swarm's weights, ready to predict.
@@ -122,7 +119,7 @@ class Member(NumPyClient):
         A classifier adds an empty array whose name lists its classes, so that sites with other
         classes are rejected. A least-squares estimator has moments instead of weights.
         """
-        if self._training is not Training.MOMENTS:
+        if not self._sends_moments:
             return self._named_weights()
         return self._named_moments(Moments.zeros(*self._slope().shape[::-1]))
 
@@ -135,7 +132,7 @@ class Member(NumPyClient):
         if config.get("flip_labels") and self._classes is not None:
             y = self._classes[::-1][np.searchsorted(self._classes, y)]
         node, number = config.get("node", 0), config.get("round", 0)
-        if self._training is Training.MOMENTS:
+        if self._sends_moments:
             own = _least_squares.moments_of_site(X[:, self._column_order()], *self._as_numbers(y),
                                                  node, Moments.of_arrays(parameters), self._slope())
             with _WARNINGS_LOCK:
@@ -237,11 +234,23 @@ class Member(NumPyClient):
         signs = np.where(truth[:, -scores.shape[1]:], 1, -1)  # two classes have one score
         return float(np.mean(np.maximum(0, 1 - signs * scores).sum(axis=1)))
 
-    def _require_exact_mean(self, plan: Plan, *_: Any) -> None:
-        if key := plan.info.get("obstacle_to_exact_mean"):
-            raise ValueError(f"{key}: with this setting, {type(self._estimator).__name__} would "
-                             "not get the fit on all rows, which needs the plain mean of all nodes "
-                             "in a mesh, a star or a hierarchy; change it, or use an SGD estimator")
+    def _choose_form(self, plan: Plan, *_: Any) -> None:
+        """A run that release 0.5.0 has begun goes on with weights."""
+        obstacle = self._obstacle_to_moments(plan.info.get("obstacle_to_exact_mean"))
+        if obstacle and not plan.info.get("resumes"):
+            raise ValueError(obstacle)
+        self._sends_moments = not (obstacle or plan.share_all)
+
+    def _obstacle_to_moments(self, key: str | None) -> str:
+        name, columns = type(self._estimator).__name__, self._train[0].shape[1]
+        if columns > _least_squares.COLUMNS_MAX:
+            return (f"X: {name} takes at most {_least_squares.COLUMNS_MAX} columns, found "
+                    f"{columns}; use an SGD estimator")
+        if not key:
+            return ""
+        return (f"{key}: with this setting, {name} would not get the fit on all rows, which needs "
+                "the plain mean of all nodes in a mesh, a star or a hierarchy; change it, or use "
+                "an SGD estimator")
 
     def _column_order(self) -> Any:
         """Moments are in the order of the names, which all sites share."""
@@ -280,7 +289,8 @@ class Member(NumPyClient):
     def _weights_in(self, parameters: Mapping[str, Any]) -> dict[str, Array]:
         if not self._has_moments(parameters):
             return self._joined(parameters)
-        _require_same_shapes(self.get_parameters({}), parameters)
+        _require_same_shapes(self._named_moments(Moments.zeros(*self._slope().shape[::-1])),
+                             parameters)
         own, moments = _estimators.weights(self._estimator), Moments.of_arrays(parameters)
         if moments.is_empty():
             return {name: np.zeros_like(one) for name, one in own.items()}

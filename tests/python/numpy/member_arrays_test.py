@@ -53,8 +53,8 @@ def test_integers_and_booleans_are_averaged_and_rounded():
     assert found.dtype == bool and found.tolist() == [True, False]
 
 
-def test_integers_that_lose_digits_are_warned_of():
-    with pytest.warns(UserWarning, match="lose their last digits"):
+def test_integers_that_would_lose_digits_fail_the_run():
+    with pytest.raises(ValueError, match="lose their last digits"):
         train_once(np.zeros(1, np.int64), lambda array, _: array + 2 ** 40 + 1)
 
 

@@ -152,3 +152,16 @@ def test_the_first_hosts_start_from_reaches_the_others(tmp_path):
 
     for future in run_hosts(tmp_path, train):
         assert future.result().parameters[0] == pytest.approx([5])
+
+
+def test_a_start_from_that_the_first_host_lacks_is_rejected(tmp_path):
+    mesh().train(Counter, rounds=3, report=tmp_path / "run")
+
+    def train(name, swarm, keywords):
+        return swarm.train(Counter, start_from=tmp_path / "run" if name == "c" else None,
+                           **keywords)
+
+    *others, last = run_hosts(tmp_path, train, (1, 1, 1), more="  start_within: 3s\n")
+    with pytest.raises(ValueError, match="give the same model to that host"):
+        last.result()
+    assert [one.result().parameters[0] for one in others] == [pytest.approx([2])] * 2

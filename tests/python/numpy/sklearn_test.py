@@ -129,7 +129,25 @@ def test_least_squares_reject_what_would_not_be_the_pooled_fit():
         with pytest.raises(ValueError, match=f"{key}.*fit on all rows"):
             pooled(linear.Ridge(), X, GROWTH, 3, sections)
     with pytest.raises(ValueError, match="at most 2000 columns"):
-        Member(linear.Ridge(), np.zeros((2, 2001)), [0, 1])
+        train(lambda _: Member(linear.Ridge(), np.zeros((2, 2001)), [0, 1]))
+
+
+@pytest.mark.parametrize("kind", ["mesh", "ring"])
+def test_a_least_squares_run_of_an_earlier_release_goes_on_with_weights(tmp_path, kind):
+    def earlier(node):
+        member = regressor(linear.Ridge(), node)
+        member._sends_moments = False
+        del member._join_run
+        return member
+
+    swarm = starling.Swarm(nodes=3, topology={"kind": kind},
+                           checkpoint={"every": 1, "path": tmp_path / "state"})
+    stored = swarm.train(earlier, rounds=1)
+    resumed = swarm.train(lambda node: regressor(linear.Ridge(), node), rounds=2,
+                          resume=tmp_path / "state")
+    assert [one["round"] for one in resumed.history] == [2]
+    assert list(resumed.arrays()) == ["coef[age]", "coef[length]", "coef[width]", "intercept"]
+    np.testing.assert_allclose(resumed.parameters, stored.parameters, rtol=1e-2)
 
 
 def test_a_least_squares_model_of_an_earlier_release_has_weights():

@@ -77,8 +77,8 @@ class _FloatSlot:
 class _IntegerSlot:
     """Averages are rounded. A scalar is a counter, such as BatchNorm's, and stays local."""
 
-    def __init__(self, name: str, start: Tensor, warn: Callable[[str], None]) -> None:
-        self.name, self.start, self._warn = name, start, warn
+    def __init__(self, name: str, start: Tensor, reject: Callable[[str], None]) -> None:
+        self.name, self.start, self._reject = name, start, reject
         large = np.abs(start.array.astype(np.float64)) > _DIRECT_INTEGER_MAX
         self.origin: Array = np.where(large, start.array, 0).astype(self._wide_dtype())
 
@@ -92,8 +92,8 @@ class _IntegerSlot:
             offsets = (value.array.astype(self.origin.dtype) - self.origin).view(np.int64)
             out[...] = offsets
             if not np.array_equal(out.astype(np.float64), offsets):
-                self._warn(f"array {self.name!r} has integers that changed by more than 2**24; "
-                           "they travel as float32 and lose their last digits")
+                self._reject(f"array {self.name!r} has integers that changed by more than 2**24; "
+                             "they travel as float32, and would lose their last digits")
 
     def decode(self, part: Array, memory: Memory) -> Tensor:
         if self.name in memory.floats:
@@ -116,9 +116,9 @@ class _IntegerSlot:
 class Layout:
     """Every array has a part of the vector, in order. Members share one layout."""
 
-    def __init__(self, start: Mapping[str, Tensor], warn: Callable[[str], None]) -> None:
+    def __init__(self, start: Mapping[str, Tensor], reject: Callable[[str], None]) -> None:
         self.names = list(start)
-        self._slots = [_FloatSlot(name, one) if one.is_float else _IntegerSlot(name, one, warn)
+        self._slots = [_FloatSlot(name, one) if one.is_float else _IntegerSlot(name, one, reject)
                        for name, one in start.items()]
         self._ends = np.cumsum([0, *(one.array.size for one in start.values())]).tolist()
         self.shapes = [one.array.shape for one in start.values()]

@@ -14,6 +14,7 @@ from starling._members.factory import defines
 from starling._members.failures import Failures
 from starling._members.flat_member import FlatMember, Shared
 from starling._members.layout import Layout, Memory
+from starling._members.library_files import LibraryFiles
 from starling._members.matching import Source, has_fractions, is_positional
 from starling._members.module_hooks import ModuleHooks
 from starling._members.plan import Plan
@@ -80,6 +81,9 @@ class LocalMembers:
         """`exchange` trades this host's payload for the first host's, as `exchange_start` does."""
         hooks, warn = self._hooks.get(self._first), self._plan.warn
         start = self._own_start(self._first, source) if self._clients else None
+        if start and exchange:
+            start.files = self._library_files() if hooks else start.files
+            start.file_hash = hash_of_tensors(source.tensors) if source and source.is_file else ""
         payload = starts.to_payload(start, hooks) if start and exchange else b""
         agreed = exchange(payload) if exchange else None
         if agreed and agreed != payload:
@@ -93,7 +97,7 @@ class LocalMembers:
                 self._align(other, node)
         if hooks and self._plan.joint_model:
             self._public_local = {name: one.copy() for name, one in hooks.read(hooks.local).items()}
-        layout = Layout(self._start.shared, warn)
+        layout = Layout(self._start.shared, self._plan.reject)
         if layout.size == 0:
             raise ValueError("the members have no parameters to train: all are empty or frozen")
         self._shared = Shared(layout, self._start.by_name, self._plan.config_for, self.threads,
@@ -135,7 +139,8 @@ class LocalMembers:
 
     def sharing_all(self) -> LocalMembers | None:
         """Returns the same clients with all their floats in the vector; None if they are now."""
-        if self._members or len(self._start.names) <= len(self._start.shared):
+        has_moments = any(getattr(one, "_sends_moments", False) for one in self._clients.values())
+        if self._members or (len(self._start.names) <= len(self._start.shared) and not has_moments):
             return None
         self.release()
         unused = dict(self._clients)
@@ -171,18 +176,19 @@ class LocalMembers:
             hooks.write(self._public_local)
 
     def config_files(self) -> dict[str, bytes]:
-        hooks = self._hooks.get(self._first)
-        return hooks.config_files() if hooks else {}
+        return self._library_files().config_files()
 
     def trained_names(self) -> list[str]:
         return self._shared.layout.names
 
     def adapter_files(self, model: Mapping[str, Tensor], metadata: Mapping[str, str]
                       ) -> dict[str, bytes]:
-        hooks = self._hooks.get(self._first)
-        if hooks is None:
-            self._plan.warn("this host has no member, so its report lacks PEFT's adapter files")
-        return hooks.adapter_files(model, metadata) if hooks else {}
+        hooks, files = self._hooks.get(self._first), self._library_files()
+        adapter = hooks.adapter_in(model) if hooks else files.renamed(model)
+        if not adapter:
+            self._plan.warn("only a running member can write PEFT's files for this adapter; "
+                            "model.safetensors has its parameters")
+        return files.adapter_files(adapter, metadata) if adapter else {}
 
     def final_model(self, vector: Array, node: int | None = None,
                     joint: Mapping[str, Tensor] | None = None, with_frozen: bool = True
@@ -198,7 +204,7 @@ class LocalMembers:
         # Only members that the runtime has used have loaded their state from a checkpoint.
         node = min(self._members, default=self._first) if node is None else node
         start, hooks = self._start, self._hooks.get(node)
-        self._warn_if_frozen_differ()
+        self._require_same_frozen()
         tensors = self._shared.layout.decode(vector, self._final_memory(vector))
         if hooks is None:
             tensors.update({name: one.copy() for name, one in start.unshared.items()})
@@ -211,9 +217,13 @@ class LocalMembers:
         sources = {name: start.aliases.get(name, name) for name in start.names or tensors}
         missing = [name for name, source in sources.items() if source not in tensors]
         if missing and with_frozen:
-            self._plan.warn(f"this host has no member, so its model lacks the frozen parameters "
+            self._plan.warn(f"no member runs here, so the model lacks the frozen parameters "
                             f"{shortened(missing)}: load it with strict=False")
         return {name: tensors[source] for name, source in sources.items() if source in tensors}
+
+    def _library_files(self) -> LibraryFiles:
+        hooks = self._hooks.get(self._first)
+        return hooks.library_files(self._plan.adapters_only) if hooks else self._start.files
 
     def _fingerprints(self) -> dict[str, str]:
         """The runtime compares them with a checkpoint, and with hosts that come late."""
@@ -231,12 +241,12 @@ class LocalMembers:
         return "swarm.seed" in self._plan.info["keys_set"] and not self._plan.threads and any(
             getattr(one, "_has_dropout", False) for one in self._clients.values())
 
-    def _warn_if_frozen_differ(self) -> None:
+    def _require_same_frozen(self) -> None:
         used = [one.hooks for one in self._members.values() if one.hooks and self._resumes]
         if len({hooks.frozen_hash() for hooks in used}) > 1:
-            self._plan.warn("some members had no state in the checkpoint, and have trained with "
-                            "other frozen parameters than the rest: make the modules as in the "
-                            "first run, with the same torch.manual_seed")
+            raise ValueError("some members had no state in the checkpoint, and have trained with "
+                             "other frozen parameters than the rest: make the modules as in the "
+                             "first run, with the same torch.manual_seed")
 
     def _final_memory(self, vector: Array) -> Memory:
         members = [self._members[node] for node in sorted(self._members)]
@@ -300,14 +310,13 @@ class LocalMembers:
 
     def _adopt(self, start: starts.Start | None, first: starts.Start, source: Source | None
                ) -> starts.Start:
+        if source and source.is_file and first.file_hash not in (
+                None, start.file_hash if start else hash_of_tensors(source.tensors)):
+            raise ValueError(f"{source.label}: all begin with the parameters of the first host "
+                             "that has a member; give the same model to that host")
         if start is None:
-            start, before = first, ""
-        else:
-            before = hash_of_tensors(start.shared) if source else ""
-            starts.adopt(start, self._hooks[self._first], first, self._plan.warn)
-        if source and before != hash_of_tensors(start.shared):
-            self._plan.warn(f"{source.label} has no effect on this host: all begin with the "
-                            "parameters of the first host that has a member")
+            return first
+        starts.adopt(start, self._hooks[self._first], first, self._plan.warn)
         return start
 
     def _align(self, hooks: ModuleHooks | None, node: int) -> None:

@@ -15,6 +15,7 @@ class Source(NamedTuple):
     label: str
     tensors: Mapping[str, Tensor]
     ordered: bool
+    is_file: bool = False  # that of `start_from`
 
 
 class Target(NamedTuple):

@@ -4,6 +4,7 @@ from __future__ import annotations
 import abc
 from typing import Any, Mapping
 
+from starling._members.library_files import LibraryFiles
 from starling._members.returns import shortened
 from starling._members.tensors import Tensor
 
@@ -46,9 +47,8 @@ class ModuleHooks(abc.ABC):
         """From now on, a change of its frozen entries affects no other member."""
 
     @abc.abstractmethod
-    def adapter_files(self, model: Mapping[str, Tensor], metadata: Mapping[str, str]
-                      ) -> dict[str, bytes]:
-        """Returns the files from which PEFT loads the adapters in `model`."""
+    def adapter_in(self, model: Mapping[str, Tensor]) -> dict[str, Tensor]:
+        """Returns the tensors from which PEFT loads the adapter in `model`."""
 
     @abc.abstractmethod
     def frozen_are_small(self) -> bool:
@@ -73,7 +73,7 @@ class ModuleHooks(abc.ABC):
         """For each shared entry, the names of its layer's class and of the bases of that."""
 
     @abc.abstractmethod
-    def config_files(self) -> dict[str, bytes]:
+    def library_files(self, adapters_only: bool) -> LibraryFiles:
         """What the model's library needs beside model.safetensors."""
 
     @abc.abstractmethod

@@ -159,7 +159,8 @@ class Run:
             return with_saved_models(self._run({**native, "report": folder}, None), folder)
 
     def _run_or_migrate(self, native: dict[str, Any], members: LocalMembers | None) -> Result:
-        """Checkpoints up to version 2 have frozen and tied parameters in their vector, too."""
+        """Checkpoints up to version 2 have frozen and tied parameters in their vector, too. Those
+        of release 0.5.0 have the weights of least squares, and not moments."""
         try:
             return self._run(native, members)
         except ValueError as error:

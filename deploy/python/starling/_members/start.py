@@ -8,6 +8,7 @@ from typing import Any, Callable, Mapping
 
 from starling._members import configuration, tensor_file, tensor_format
 from starling._members.factory import defines
+from starling._members.library_files import LibraryFiles
 from starling._members.matching import Source, Target, is_positional, match
 from starling._members.module_hooks import ModuleHooks
 from starling._members.returns import named_tensors, shortened
@@ -33,6 +34,8 @@ class Start:
     frozen_hashes: dict[str, str] = dataclasses.field(default_factory=dict)
     labels: dict[str, str] = dataclasses.field(default_factory=dict)  # see `label_personal`
     configuration: dict[str, str] = dataclasses.field(default_factory=dict)  # as a host sent it
+    files: LibraryFiles = LibraryFiles()
+    file_hash: str | None = None  # of the tensors of `start_from`, if any; None from release 0.5.0
 
 
 def source_of(initial_parameters: Any, start_from: str | None, warn: Warn) -> Source | None:
@@ -44,7 +47,7 @@ def source_of(initial_parameters: Any, start_from: str | None, warn: Warn) -> So
             raise ValueError(f"start_from: {error}") from None
         for text in file.warnings:
             warn(text)
-        return Source(f"start_from: {start_from}", file.tensors, file.ordered)
+        return Source(f"start_from: {start_from}", file.tensors, file.ordered, is_file=True)
     if initial_parameters is None:
         return None
     if hasattr(initial_parameters, "tensor_type"):  # Flower's Parameters
@@ -93,7 +96,8 @@ def to_payload(start: Start, hooks: ModuleHooks | None) -> bytes:
              "frozen_hash": "",  # release 0.5.0 requires the key, and compares the hashes below
              "buffers": start.buffers, "labels": start.labels,
              "frozen_hashes": hooks.frozen_hashes() if hooks else None,
-             "configuration": hooks.configuration if hooks else {}}
+             "configuration": hooks.configuration if hooks else {},
+             "files": dataclasses.asdict(start.files), "file_hash": start.file_hash}
     return tensor_format.encode({**start.shared, **unshared}, {"start": json.dumps(notes)})
 
 
@@ -110,7 +114,8 @@ def from_payload(payload: bytes) -> Start:
                      tensors, [str(one) for one in notes["buffers"]],
                      {name: str(one) for name, one in hashes.items()},
                      {name: str(one) for name, one in notes.get("labels", {}).items()},
-                     {name: str(one) for name, one in notes.get("configuration", {}).items()})
+                     {name: str(one) for name, one in notes.get("configuration", {}).items()},
+                     LibraryFiles.of_notes(notes.get("files", {})), notes.get("file_hash"))
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise ValueError(f"the first host's initial parameters cannot be read: {error}") from None
 

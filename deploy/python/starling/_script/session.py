@@ -165,11 +165,12 @@ class Session:
         update, examples, numbers = self._member.finish_fit(
             fit, (self.client.get_parameters({}), examples, metrics))
         received = fit.vector
-        if examples and all(np.array_equal(update[:received.size:step], received[::step])
-                            for step in (101, 1)):
+        # A private node whose budget is spent takes no step.
+        if examples and not steps and all(
+                np.array_equal(update[:received.size:step], received[::step]) for step in (101, 1)):
             self.warn("a script has submitted the parameters that it received: train the very "
                       "model, list or dict that was passed to attach, and not a copy")
-        elif examples and not self._has_submitted and self.place["nodes_here"] > 1:
+        elif examples and not steps and not self._has_submitted and self.place["nodes_here"] > 1:
             sample = _sample(update, 100_000).tobytes()
             link.send({"do": "claim", "key": hashlib.sha256(sample).hexdigest(),
                        "text": "several nodes have sent the same update, so they train on the same "

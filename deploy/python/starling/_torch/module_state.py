@@ -10,9 +10,10 @@ import torch
 
 from starling._members.configuration import configuration_of, difference
 from starling._members.layout import TRAVELLING_FLOAT_MAX
+from starling._members.library_files import LibraryFiles
 from starling._members.module_hooks import FROZEN_BYTES_MAX, ModuleHooks
 from starling._members.returns import require_names, shortened
-from starling._members.tensor_file import hash_of_tensors, pieces
+from starling._members.tensor_file import hash_of_tensors
 from starling._members.tensors import Tensor, to_tensor, to_torch
 from starling._torch import shards
 
@@ -181,15 +182,16 @@ class ModuleState(ModuleHooks):
                 entries[name].data = copy(other.data)
         self._borrowed = {}
 
-    def adapter_files(self, model: Mapping[str, Tensor], metadata: Mapping[str, str]
-                      ) -> dict[str, bytes]:
+    def adapter_in(self, model: Mapping[str, Tensor]) -> dict[str, Tensor]:
         module: Any = self._module
-        config = module.peft_config[self._adapter]
+        # PEFT computes a prompt from the module's own parameters, whatever it is given.
+        names = self.shared if module.peft_config[self._adapter].is_prompt_learning else []
+        own = {name: one.copy() for name, one in self.read(names).items()}
+        self.write({name: model[name] for name in names})
         saved = self._as_adapter({name: _as_torch(one) for name, one in model.items()})
-        settings = {**config.to_dict(), "inference_mode": True}
-        return {"adapter_config.json": json.dumps(settings, indent=2, default=sorted).encode(),
-                "adapter_model.safetensors": b"".join(pieces(
-                    {name: to_tensor(one) for name, one in saved.items()}, metadata))}
+        adapter = {name: to_tensor(one).copy() for name, one in saved.items()}
+        self.write(own)
+        return adapter
 
     def frozen_are_small(self) -> bool:
         entries = self.entries()
@@ -217,15 +219,20 @@ class ModuleState(ModuleHooks):
         return {name: [one.__name__ for one in type(layers.get(name.rpartition(".")[0])).__mro__]
                 for name in self.shared}
 
-    def config_files(self) -> dict[str, bytes]:
+    def library_files(self, adapters_only: bool) -> LibraryFiles:
         module: Any = self._module
+        if adapters_only:
+            config = {**module.peft_config[self._adapter].to_dict(), "inference_mode": True}
+            names = self._names_in_adapter()
+            return LibraryFiles("", json.dumps(config, indent=2, default=sorted),
+                                names if set(names.values()) <= set(self.names) else {})
         if not hasattr(type(module), "save_pretrained") or hasattr(module, "peft_config") \
                 or not hasattr(getattr(module, "config", None), "to_json_string"):
-            return {}
+            return LibraryFiles()
         settings = {**json.loads(module.config.to_json_string()),
                     "architectures": [type(module).__name__.removeprefix("FSDP")]}
         settings.pop("_name_or_path", None)
-        return {"config.json": json.dumps(settings, indent=2).encode()}
+        return LibraryFiles(json.dumps(settings, indent=2))
 
     def with_own_names(self, tensors: Mapping[str, Tensor]) -> Mapping[str, Tensor]:
         entries = self.entries()
@@ -244,11 +251,15 @@ class ModuleState(ModuleHooks):
     def _with_adapter_names(self, tensors: Mapping[str, Tensor]) -> Mapping[str, Tensor]:
         if not self.has_adapter or set(self.shared) <= set(tensors):
             return tensors
+        names = self._names_in_adapter()
+        return {names.get(name, name): one for name, one in tensors.items()}
+
+    def _names_in_adapter(self) -> dict[str, str]:
+        """The entry for each name in PEFT's file; or that name again, if PEFT computes it."""
         markers = {name: torch.empty(one.shape, device="meta")
                    for name, one in self.entries().items()}
         own = {id(one): name for name, one in markers.items()}
-        names = {saved: own.get(id(one), saved) for saved, one in self._as_adapter(markers).items()}
-        return {names.get(name, name): one for name, one in tensors.items()}
+        return {saved: own.get(id(one), saved) for saved, one in self._as_adapter(markers).items()}
 
     def _as_adapter(self, model: Mapping[str, torch.Tensor]) -> dict[str, torch.Tensor]:
         module: Any = self._module
