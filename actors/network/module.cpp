@@ -48,7 +48,11 @@ class connected_hosts final : public host_connections {
     auto left = actors_.wait_for_others(!result.succeeded(), std::move(told));
     actors_.throw_if_failed();
     if (tells) result.held_out = with_hosts(*own, left.results, plan_->options.hosts.list);
-    if (left.why.empty() || result.succeeded()) return;
+    // Hosts that have stopped together leave one after the other.
+    const bool has_signed = result.agreed && !result.agreed->signatures.empty();
+    if (left.why.empty() || result.succeeded() ||
+        (has_signed && result.stopped_by == stop_reason::interrupted))
+      return;
     result.stopped_by = result.rounds > 0 ? stop_reason::hosts_gone : stop_reason::quorum_lost;
     result.detail = std::move(left.why);
     result.finished_elsewhere = left.finished_elsewhere;

@@ -40,7 +40,8 @@ bool are_enough_present(const plan& run, const host_table& hosts) {
 bool run_agreement::announce_stop(time_point now) {
   constexpr int steps_max = 3;  // a service manager would end a longer stop
   auto& presence = *plan_->presence;
-  if (own_.stopped_by != stop_reason::interrupted || own_.rounds == 0 || !agrees_on_model(*plan_) ||
+  const bool has_one_result = agrees_on_model(*plan_) || plan_->search;
+  if (own_.stopped_by != stop_reason::interrupted || own_.rounds == 0 || !has_one_result ||
       plan_->options.hosts.list[here_].is_seat() || presence.changes_list || presence.held() ||
       !are_enough_present(*plan_, hosts_))
     return false;

@@ -1,5 +1,6 @@
 #include "actors/workloads/search/running_search_driver.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/workloads/search/search_coordinator.hpp"
@@ -50,9 +51,15 @@ void running_search::save(checkpoint& into) const {
 void running_search::complete(run_result& result) const {
   const std::scoped_lock lock(mutex_);
   if (has_coordinator_) {
-    add_search_outcome(journal_, search_.terms, options_, result);
+    const bool has_agreed_stop = result.agreed && result.stopped_by == stop_reason::interrupted;
+    add_search_outcome(has_agreed_stop ? entries_with_best(journal_, result.model) : journal_,
+                       search_.terms, options_, result);
   } else {
-    add_search_outcome(last_status_, search_.terms, options_, result);
+    const auto earlier =
+        std::ranges::find(earlier_statuses_, result.model, &messages::search_status::best_point);
+    const bool is_earlier =
+        earlier != earlier_statuses_.end() && result.model != last_status_.best_point;
+    add_search_outcome(is_earlier ? *earlier : last_status_, search_.terms, options_, result);
   }
   if (const auto count = calls_->left_running(); count > 0) {
     result.warn(run_cause::code_warning,
@@ -74,8 +81,12 @@ void running_search::append(entries added) {
 }
 
 void running_search::note(const messages::search_status& status) {
+  constexpr std::size_t earlier_max = 16;
   const std::scoped_lock lock(mutex_);
-  if (status.is_last || status.round >= last_status_.round) last_status_ = status;
+  if (!status.is_last && status.round < last_status_.round) return;
+  if (status.best_point != last_status_.best_point) earlier_statuses_.push_front(last_status_);
+  if (earlier_statuses_.size() > earlier_max) earlier_statuses_.pop_back();
+  last_status_ = status;
 }
 
 void running_search::tell(const std::string& text, run_cause cause) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -56,6 +57,8 @@ class running_search final : public search_run, public search_environment {
   mutable std::mutex mutex_;
   optimizers::journal journal_;
   messages::search_status last_status_;
+  /// With other best points, the latest first. Hosts that stop together may agree on one of these.
+  std::deque<messages::search_status> earlier_statuses_;
 };
 
 }  // namespace starling::actors

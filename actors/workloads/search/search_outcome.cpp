@@ -120,6 +120,16 @@ std::string false_claim_text(const journal& all, std::uint64_t check) {
          "are right, set aggregation.verify: {best: false, share: 0}";
 }
 
+journal entries_with_best(const journal& all, const messages::tensor& point) {
+  auto kept = std::ssize(all);
+  for (optimizers::journal_summary summary; summary.entries < all.size();) {
+    summary.add_next(all);
+    if (summary.best && summary.best->point == point)
+      kept = static_cast<std::ptrdiff_t>(summary.entries);
+  }
+  return {all.begin(), all.begin() + kept};
+}
+
 void add_search_outcome(const journal& all, const optimizers::search_terms& terms,
                         const search_options& options, run_result& result) {
   search_outcome outcome{

@@ -15,6 +15,10 @@ std::string failure_text(const optimizers::journal& all, std::uint64_t entry);
 /// `check`: the entry that has the verdict.
 std::string false_claim_text(const optimizers::journal& all, std::uint64_t check);
 
+/// The entries before a better point than `point` was found; all if it has never been the best.
+optimizers::journal entries_with_best(const optimizers::journal& all,
+                                      const messages::tensor& point);
+
 /// Gives the result its best point, its outcome and its warnings.
 void add_search_outcome(const optimizers::journal& all, const optimizers::search_terms& terms,
                         const search_options& options, run_result& result);
