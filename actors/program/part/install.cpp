@@ -255,6 +255,7 @@ class part_installer {
       read_settings(type, context);
       if (type.kind == role::data) {
         context.smallest_cell = settings_->policy.smallest_cell;
+        context.resumes = settings_->resumes;
         if (settings_->table) context.table = &*settings_->table;
         if (settings_->tables.contains(slot)) context.table = &settings_->tables.at(slot);
         context.examples = settings_->examples.get();

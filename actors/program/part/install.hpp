@@ -36,6 +36,7 @@ struct install_settings {
   /// Above 0, the part applies no cell rule to a sum. It counts the rows of each cell up to this
   /// number, and its owner must check their totals: see `part_message::cells`.
   std::size_t total_cell = 0;
+  bool resumes = false;  ///< Its owner will restore it from a checkpoint.
 };
 
 enum class install_fault : std::uint8_t {

@@ -44,6 +44,7 @@ struct component_context {
   const optimizers::column_table* table = nullptr;
   const optimizers::dataset* examples = nullptr;
   std::size_t smallest_cell = 0;  ///< Of the site's policy.
+  bool resumes = false;           ///< The part will continue from a checkpoint.
 
   /// These throw std::invalid_argument if the setting is absent or of another type.
   [[nodiscard]] const std::string& text(const std::string& name) const;

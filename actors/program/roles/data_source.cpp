@@ -94,9 +94,9 @@ void data_source::load(const component_context& context) {
   if (!is_complete) {
     throw std::runtime_error("the data source has not returned the requested columns");
   }
-  // No row may stop a private program.
+  // No row may stop a private program, and a checkpoint has been computed from these numbers.
   if (const auto* code = optimizers::find_missing_code(loaded_.causes);
-      code != nullptr && !is_private_) {
+      code != nullptr && !is_private_ && !context.resumes) {
     throw attributed_error<std::invalid_argument>(
         code->second, code->first + optimizers::missing_code_hint(code->second.subject, true));
   }

@@ -95,6 +95,7 @@ process_installer::process_installer(const actors::plan& run, const actors::plug
     if (!run.lives_here({site})) continue;
     settings_[site].policy = policy;
     open_table(site, run.home != nullptr);
+    settings_[site].resumes = run.resumed != nullptr;
     if (const auto& table = settings_[site].table) tables_.push_back(*table);
     const auto& path = sites_[site].table.path;
     if (!path.empty() && !tables.insert(path).second) {

@@ -4,7 +4,9 @@
 Usage: different_sites_test.py STARLING [UNITTEST OPTION]…
 """
 import json
+import pathlib
 import random
+import shutil
 import statistics
 
 from program_case import ProgramCase, column, main
@@ -102,6 +104,13 @@ class Mappings(Case):
         self.assertEqual(*found)
         (self.folder / "sites/south.mapping.yaml").unlink()
         self.assertIn("data.variables", self.call("run", "swarm.yaml", status=2).stderr)
+
+    def test_an_undeclared_missing_code_stops_a_program_but_not_its_checkpoint(self):
+        shutil.copytree(pathlib.Path(__file__).parent / "reader_samples/0.5.0/missing_code",
+                        self.folder, dirs_exist_ok=True)
+        self.assertIn("--missing age=CODE", self.call("run", "swarm.yaml", status=2).stderr)
+        self.call("run", "swarm.yaml", "--resume", "state", "--report", "out")
+        self.assertTrue((self.folder / "out/results.json").exists())
 
     def test_declared_missing_codes_count_before_a_factor_and_in_predictions(self):
         self.write_table("one/a.csv", [{"x": 999 if i < 10 else 500 + i, "y": i % 2}

@@ -1,0 +1,3 @@
+program: {file: model.onnx}
+data: {kind: csv, path: sites}
+checkpoint: {every: 1, path: state}
