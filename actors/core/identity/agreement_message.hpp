@@ -26,6 +26,7 @@ struct agreement_terms {
   /// The model as it is saved, where only a part of it is trained; empty: as it is.
   std::function<messages::tensor(const messages::tensor&)> whole_model{};
   std::string quorum_settings{};  ///< For `settings`, if the run takes `host_rule::quorum` later.
+  bool hides_figures = false;     ///< Of the swarm's model: only a site's policy may release them.
 };
 
 /// The rounds in which other hosts have used a trained update of a site.

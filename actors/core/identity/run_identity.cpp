@@ -3,6 +3,8 @@
 #include <span>
 #include <variant>
 
+#include "actors/core/identity/agreement_message.hpp"
+
 namespace starling::actors {
 
 bool keeps_personal_layers(const swarm_options& options) {
@@ -29,7 +31,7 @@ bool combines_node_models(const plan& run) {
 bool pools_final_figures(const plan& run) {
   const auto& o = run.options;
   return !o.privacy.hides_test_set() && !o.secure_aggregation.enabled && !run.best_wins() &&
-         !keeps_personal_layers(o);
+         !keeps_personal_layers(o) && !(run.agreement && run.agreement->hides_figures);
 }
 
 bool may_stop_early(const round_options& rounds) {

@@ -167,7 +167,7 @@ std::vector<key> host_keys() {
                "They are trusted like the root. Every round then needs a majority of the hosts.",
                [](auto& o) { return &o.hosts.backup_roots; }));
   all.push_back(make_key(
-      {"hosts.agree_on_model", set_by::file, hold::free, scope::training}, flag(),
+      {"hosts.agree_on_model", set_by::plan, hold::free, scope::training}, flag(),
       "End with one model for the whole swarm, and pool the hosts' figures of it unless privacy or "
       "secure aggregation hides them. In gossip and rings, every host receives the final models of "
       "all nodes.",

@@ -124,7 +124,8 @@ TEST_CASE("key traits: every key has the answers of release 0.3.0") {
     if (is_later(one)) continue;
     CAPTURE(one.path);
     CHECK(one.is_set_by(deploy::set_by::plan) ==
-          (was_submittable(one) || one.path == "hosts.return_within"));  // since then
+          (was_submittable(one) ||
+           has_word("hosts.return_within hosts.agree_on_model", one.path)));  // since then
     CHECK(one.is_set_by(deploy::set_by::request) == was_harmless(one));
     CHECK((one.holds == deploy::hold::free) == left_trajectory(one));
     CHECK((one.holds == deploy::hold::all_hosts) == was_binding(one));
@@ -133,9 +134,10 @@ TEST_CASE("key traits: every key has the answers of release 0.3.0") {
   }
 }
 
-TEST_CASE("key traits: a plan sets no path, no key of radios, and of hosts only their healing") {
+TEST_CASE("key traits: a plan sets no path, no key of radios, and of hosts only their life cycle") {
   for (const auto& one : deploy::library_keys()) {
-    if (has_word("hosts.continue_with hosts.return_within", one.path)) continue;
+    if (has_word("hosts.continue_with hosts.return_within hosts.agree_on_model", one.path))
+      continue;
     if (one.is_place() || one.path.starts_with("hosts") || one.path.starts_with("radio") ||
         one.name.starts_with("danger"))
       CHECK_MESSAGE(!one.is_set_by(deploy::set_by::plan), one.path);

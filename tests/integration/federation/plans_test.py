@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A site runs a plan with the settings that its steward saw. Usage: plans_test.py STARLING"""
+import json
 import re
 
 import consortium
@@ -13,14 +14,22 @@ class Plans(consortium.Consortium):
         super().setUp()
         self.environment["STARLING_HOSTS_AGREE_ON_MODEL"] = "true"
 
-    def ran_with(self, run):
-        """The effective settings at each site, none of which has sent its final model."""
+    def found(self, *words, **policy):
+        """Only the sites have the variable, and they must ignore it."""
+        super().found(*words, **policy)
+        del self.environment["STARLING_HOSTS_AGREE_ON_MODEL"]
+
+    def ran_with(self, run, agrees=False):
+        """The effective settings at each site, none of which has sent its figures."""
         self.verified(run)
+        self.assertEqual((self.folder / run / "model.safetensors").exists(),
+                         agrees or self.settings(run).get("topology.kind") != "gossip")
         for name in THREE:
             report, = self.folder.glob(f"{name}/runs/{run}*/report")
-            self.assertNotIn('"swarm_model"', (report / "run.json").read_text())
+            model = json.loads((report / "run.json").read_text()).get("swarm_model")
+            self.assertEqual(model and model["hosts"], 0 if agrees else None)
             text = (report / "swarm.yaml").read_text()
-            self.assertIn("agree_on_model: false", text)
+            self.assertIn(f"agree_on_model: {json.dumps(agrees)}", text)
             yield text
 
     def test_a_new_plan_shows_its_defaults_and_a_stored_one_gets_none(self):
@@ -30,7 +39,7 @@ class Plans(consortium.Consortium):
             until(lambda: run in self.call("site", "pending", "north"))
             self.assertEqual("data.reader: 3" in self.call("site", "pending", "north"), run == new)
             self.approve(run, *THREE)
-            for text in self.ran_with(run):
+            for text in self.ran_with(run, agrees=run == new):
                 self.assertEqual(re.findall(r"reader: \W?(\w+)", text), [reader])
         for run in new, stored:
             self.assertEqual(self.settings(self.lab("repeat", run).strip()), self.settings(run))

@@ -161,6 +161,8 @@ std::string training_disclosure(const run_plan& plan, const swarm_options& optio
           : privacy.protects_members() ? "to which only the first site adds noise.\n"
                                        : "with noise for epsilon " + printed(privacy.epsilon) +
                                              " and delta " + printed(privacy.delta) + ".\n";
+  if (options.hosts.agree_on_model && !has_one_aggregate(options))
+    text += "To all sites: this site's final model, which is one more such update.\n";
   if (privacy.protects_rows() && plan.has_code())
     text += "That epsilon holds only if the code reads the rows in its private steps alone.\n";
   if (!privacy.enabled() && !plan.has_code())

@@ -17,10 +17,6 @@ void require_submittable(const std::string& path, const std::string& place) {
   const auto near = nearest_key(path);
   require(find_key(path) != nullptr,
           shown + ": unknown key" + (near.empty() ? "" : "; did you mean " + near + '?'));
-  require(path != "hosts.agree_on_model",
-          shown +
-              ": sites would send each other their final models and held-out figures, which "
-              "their policies do not cover; a star or a mesh ends with one model without it");
   require(path != "data.derive",
           shown +
               ": an expression can single out a row, and a training has no cell rule for its "
@@ -201,11 +197,18 @@ bool applies_to(const run_plan& plan, const std::string& path) {
 
 }  // namespace
 
+bool has_one_aggregate(const swarm_options& options) {
+  return std::holds_alternative<topology::star>(options.topology) ||
+         std::holds_alternative<topology::mesh>(options.topology) ||
+         std::holds_alternative<topology::hierarchical>(options.topology);
+}
+
 void add_defaults(run_plan& plan) {
   if (!plan.trains_in_swarm()) return;
   // The hub does the long wait. It begins another attempt from the checkpoints whenever enough
   // sites are there, also without a lost root, but only once the hosts have given up.
   plan.settings.emplace("hosts.return_within", "1min");
+  const bool is_stated = plan.settings.contains("hosts.agree_on_model");
   auto settings = swarm_settings(plan, plan.sites);
   settings.erase("swarm.name");  // a plan has no id until it is signed
   const auto options = read_settings(settings, default_set::current);
@@ -215,6 +218,7 @@ void add_defaults(run_plan& plan) {
     plan.settings[one.key] = json_of(parse_document(one.value, one.key).value());
     drop_keys_of_other_kinds(plan, one.key, one.value);
   }
+  if (has_one_aggregate(options) && !is_stated) plan.settings.erase("hosts.agree_on_model");
   if (plan.has_script()) plan.settings.emplace("data.reader", "3");  // it may call `table()`
 }
 

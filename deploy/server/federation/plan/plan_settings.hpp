@@ -18,6 +18,9 @@ void add_config(run_plan& plan, const std::string& setting);
 /// The swarm file of these sites, by dotted keys. Each site adds its addresses and paths.
 json swarm_settings(const run_plan& plan, const names& sites);
 
+/// Whether all sites get the same aggregate in each round, and so end with one model anyway.
+bool has_one_aggregate(const swarm_options& options);
+
 /// Writes into a new plan those of today's defaults that a plan may set, once the sites are chosen.
 /// Sites add none, so their policies and stewards see every value.
 void add_defaults(run_plan& plan);

@@ -26,7 +26,8 @@ TEST_CASE("federation: a site adds no default to a plan, and a new plan states i
   CHECK(fresh.defaults.applied.empty());
   CHECK_FALSE(stored.hosts.needs_majority());
   CHECK(fresh.hosts.needs_majority());
-  CHECK_FALSE(static_cast<bool>(fresh.hosts.agree_on_model));
+  CHECK_FALSE(static_cast<bool>(stored.hosts.agree_on_model));
+  CHECK(static_cast<bool>(fresh.hosts.agree_on_model));
 }
 
 TEST_CASE("federation: a script shares a second module only if its plan says so") {
