@@ -27,6 +27,7 @@ save_pace::save_pace(save_pace_options options, std::function<time_point()> cloc
       last_write_(last_closed_) {}
 
 std::uint64_t save_pace::stride_in(std::uint64_t round) const {
+  if (strides_.empty()) strides_[0] = affordable_stride(pace_seconds(now() - last_write_));
   const auto later = strides_.upper_bound(round);
   return (later == strides_.begin() ? later : std::prev(later))->second;
 }
@@ -53,13 +54,12 @@ void save_pace::count_write(time_point began) {
   write_seconds_ += seconds;
 }
 
-std::uint64_t save_pace::affordable_stride() const {
+std::uint64_t save_pace::affordable_stride(double round_seconds) const {
   constexpr double stride_max = 1 << 20;
-  if (stop_ || options_.copy_share >= 1 || rounds_kept_ == 0 ||
-      copy_seconds_ <= pace_seconds(options_.allowance))
-    return 1;
-  const double each = copy_seconds_ / static_cast<double>(rounds_kept_);
-  const double rounds = std::ceil(each / (options_.copy_share * seconds_per_round()));
+  const double spent = rounds_kept_ == 0 ? options_.copy_seconds_guess : copy_seconds_;
+  if (stop_ || options_.copy_share >= 1 || spent <= pace_seconds(options_.allowance)) return 1;
+  const double each = spent / static_cast<double>(std::max<std::uint64_t>(rounds_kept_, 1));
+  const double rounds = std::ceil(each / (options_.copy_share * std::max(round_seconds, 1e-6)));
   return std::bit_ceil(static_cast<std::uint64_t>(std::clamp(rounds, 1.0, stride_max)));
 }
 
@@ -83,7 +83,7 @@ bool save_pace::round_closed(round_number r, bool is_written, round_gate& gate) 
     const bool is_kept = is_written || r.value % stride_in(r.value) == 0;
     if (is_kept) ++rounds_kept_;
     // The stride grows only after a kept round, so that none is put off for ever.
-    if (const auto stride = affordable_stride();
+    if (const auto stride = affordable_stride(seconds_per_round());
         stride < strides_.rbegin()->second || (is_kept && stride > strides_.rbegin()->second))
       strides_[std::max(next.value, r.value + 1)] = stride;
     while (strides_.size() > 1 && std::next(strides_.begin())->first <= r.value)
@@ -103,7 +103,7 @@ bool save_pace::may_stop(round_gate& gate) {
     if (stop_) return closed_round_ >= stop_->after_round || time >= stop_->at_latest;
     const double needed =
         static_cast<double>(next.value - std::min(closed_round_, next.value)) * seconds_per_round();
-    const bool keeps_all = strides_.size() == 1 && strides_.begin()->second == 1;
+    const bool keeps_all = stride_in(closed_round_) == 1 && strides_.size() == 1;
     if (keeps_all || needed > pace_seconds(wait_max)) return true;
     const auto first = std::max(next.value, closed_round_ + 1);
     strides_.erase(strides_.lower_bound(first), strides_.end());

@@ -22,6 +22,7 @@ struct save_pace_options {
   double write_share = 0.01;
   double copy_share = 0.01;        ///< 1: every round is kept.
   messages::duration allowance{};  ///< Every round is kept until the copies have taken so long.
+  double copy_seconds_guess = 0;   ///< Of one round, until a copy has been measured.
 };
 
 /// Chooses the rounds that are kept and written. Safe to use from any thread.
@@ -56,7 +57,7 @@ class save_pace {
   };
 
   [[nodiscard]] std::uint64_t stride_in(std::uint64_t round) const;
-  [[nodiscard]] std::uint64_t affordable_stride() const;
+  [[nodiscard]] std::uint64_t affordable_stride(double round_seconds) const;
   [[nodiscard]] bool is_write_due(messages::time_point now) const;
   [[nodiscard]] double seconds_per_round() const;
 
@@ -64,7 +65,8 @@ class save_pace {
   std::function<messages::time_point()> clock_;
   mutable std::mutex mutex_;
   /// By the round from which it holds. Powers of two, so that hosts keep rounds in common.
-  std::map<std::uint64_t, std::uint64_t> strides_{{0, 1}};
+  /// Empty until it is first needed, because only then is the length of a round known.
+  mutable std::map<std::uint64_t, std::uint64_t> strides_;
   messages::time_point last_closed_;
   messages::time_point last_write_;
   std::uint64_t closed_round_ = 0;

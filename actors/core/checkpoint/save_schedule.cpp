@@ -40,6 +40,12 @@ std::shared_ptr<save_pace> pace_of(const plan& run, std::function<messages::time
   save_pace_options pace{.interval = o.checkpoint.interval, .allowance = 50ms};
   // A stop cannot wait for a round that needs other hosts or an external member's next call.
   if ((run.home || run.external) && has_small_states(run)) pace.allowance = 5s;
+  // Parameters and two moments in float32, at the pace of a temporary file.
+  constexpr double seconds_per_parameter = 12 / 0.5e9;
+  if (!has_small_states(run)) {
+    pace.copy_seconds_guess =
+        seconds_per_parameter * static_cast<double>(run.nodes_here() * run.dimension);
+  }
   // No other host can give a root its moments and reputations back.
   if (run.home && run.graph->aggregators() > 0 && !run.root_elsewhere() &&
       (run.server || run.books))

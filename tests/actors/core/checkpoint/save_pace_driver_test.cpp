@@ -81,6 +81,17 @@ TEST_CASE("save pace: the interval follows the cost, so that saving takes at mos
   }
 }
 
+TEST_CASE("save pace: a large state is copied in the first rounds only if they are long") {
+  paced_run brief({.interval = 1min, .copy_seconds_guess = 0.5}, {300ms, 700ms, 1s});
+  brief.run_for(10s);
+  CHECK(brief.share() == 0);
+  brief.run_for(2min);
+  CHECK(brief.written_at.time_since_epoch() > 1min);
+  CHECK(brief.share() < 0.02);
+  paced_run slow({.interval = 1min, .copy_seconds_guess = 0.5}, {5min, 700ms, 1s});
+  CHECK(slow.step());
+}
+
 TEST_CASE("save pace: a private run keeps each round, and writes as often as its share allows") {
   paced_run run({.interval = 0s, .write_share = 0.08, .copy_share = 1}, {100ms, 1ms, 40ms});
   for (int i = 0; i < 1000; ++i) REQUIRE(run.step());
