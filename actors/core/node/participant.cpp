@@ -171,8 +171,12 @@ void participant::work(effects& out) {
   if (plan_->buckets) {
     unmasked_ = std::make_unique<local_update>(
         local_update{number_, strategy_->parameters(), {}, std::move(proposed.exact)});
-    if (plan_->home && !proposed.withheld)
-      masked_ = proposed.samples.value > 0 ? masked_update::trained : masked_update::untrained;
+    // At once, because the run may end here before this node hears that the round has closed.
+    if (plan_->home && !proposed.withheld) {
+      auto& report = out.reports.emplace_back(made_report(member_report::kind::written));
+      report.masked =
+          proposed.samples.value > 0 ? masked_update::trained : masked_update::untrained;
+    }
   }
   // Known from here on: whoever hears all members would look at one after the other.
   static_cast<void>(mine_.parameters.all_finite());
@@ -260,7 +264,6 @@ member_report participant::made_report(member_report::kind what) {
   r.round = number_;
   r.what = what;
   r.refused = std::exchange(refused_, {});
-  r.masked = std::exchange(masked_, masked_update::none);
   if (what != member_report::kind::closed) return r;
   r.worked = worked_ - std::exchange(reported_, worked_);
   r.train_score = mine_.score.value();

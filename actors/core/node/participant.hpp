@@ -156,7 +156,6 @@ class participant {
   std::uint64_t worked_ = 0;
   std::uint64_t reported_ = 0;  ///< Of `worked_`, to the monitor.
   bool used_ = false;  ///< It has entered a round, or resumed: its strategy may not be a new one.
-  masked_update masked_ = masked_update::none;  ///< Until it is reported.
 
   static auto saved_fields(auto& self) {
     return std::tie(self.incarnation_, self.telling_, self.works_ahead_, self.timers_, self.number_,

@@ -303,7 +303,10 @@ void add_learners(prepared& out, const plug_ins& own) {
   run.examine = [learned = out.learned, test = data.test, scaled = data.target,
                  members = data.members, threshold = data.threshold,
                  most = o.evaluation.samples](const messages::tensor& model) {
-    return optimizers::look_into(*learned, test.get(), most, model, scaled, members, threshold);
+    const auto* part = dynamic_cast<const optimizers::partial_model*>(learned.get());
+    const auto& fitting =
+        part != nullptr && model.size() != part->dimension() ? part->whole() : *learned;
+    return optimizers::look_into(fitting, test.get(), most, model, scaled, members, threshold);
   };
 
   const auto taint = poisoner(out, own, data);

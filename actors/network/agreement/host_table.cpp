@@ -533,7 +533,11 @@ agreement_message host_table::own_report(const run_result& result) const {
                    static_cast<std::uint8_t>(result.stopped_by),
                    protections_of(*plan_)};
   if (plan_->privacy) add_privacy(plan_->privacy->summary(), report);
-  report.number = 2 * rested_.without(trained_).count(result.rounds);
+  auto last = result.rounds;  // others may have closed a round that is still open here
+  for (const auto& other : entries_) {
+    if (other.report) last = std::max(last, other.report->record.rounds);
+  }
+  report.number = 2 * rested_.without(trained_).count(last);
   if (plan_->privacy && plan_->privacy->refusal()) ++report.number;
   report.used = usage_.all();
   report.used_of_removed = removed_.all();

@@ -36,18 +36,26 @@ std::string round_epsilon_text(const round_report& round) {
          (round.seeded_noise ? " (NOT PRIVATE)" : "");
 }
 
-std::string privacy_text(const privacy_summary& privacy) {
+namespace {
+
+std::string guarantee_text(const privacy_summary& privacy, const std::string& steps) {
   std::string text = privacy.seeded ? "NOT PRIVATE (seeded noise); secret noise would give " : "";
   text += "epsilon " + epsilon_text(privacy.epsilon) +
           (privacy.epsilon > privacy.budget ? " with earlier runs"
                                             : " of " + general_number(privacy.budget)) +
           " at delta " + general_number(privacy.delta) + " for each " + printable(privacy.unit) +
-          "; " + grouped(privacy.steps) + (privacy.steps == 1 ? " step, " : " steps, ") +
-          (privacy.shared_noise ? "shared noise " : "noise ") +
+          "; " + steps + (privacy.shared_noise ? "shared noise " : "noise ") +
           general_number(privacy.noise_multiplier) + ", clip " + general_number(privacy.clip);
   if (privacy.unit == "row") text += ", sample rate " + general_number(privacy.sample_rate);
   if (privacy.omits_start) text += "; the starting model is not counted";
   return text;
+}
+
+}  // namespace
+
+std::string privacy_text(const privacy_summary& privacy) {
+  return guarantee_text(privacy,
+                        grouped(privacy.steps) + (privacy.steps == 1 ? " step, " : " steps, "));
 }
 
 std::string local_figures_text(const privacy_summary& privacy) {
@@ -116,7 +124,8 @@ std::string clipping_warning(const run_result& result) {
 }
 
 std::map<std::string, std::string> privacy_notes(const privacy_summary& privacy) {
-  std::map<std::string, std::string> notes{{"privacy", privacy_text(privacy)}};
+  // The steps are those of one start at one host. The history has all that the model holds.
+  std::map<std::string, std::string> notes{{"privacy", guarantee_text(privacy, "")}};
   if (privacy.seeded) return notes;
   notes["privacy_epsilon"] = nlohmann::json(privacy.epsilon).dump();
   notes["privacy_delta"] = nlohmann::json(privacy.delta).dump();

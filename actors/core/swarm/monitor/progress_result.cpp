@@ -359,6 +359,19 @@ void progress::describe_model(run_result& into) const {
           : "; the figures describe each node's own model";
 }
 
+namespace {
+
+/// Nobody predicts with untrained personal layers. Empty if several nodes have their own.
+messages::tensor model_in_use(const plan& run, const messages::tensor& shared,
+                              const evaluated_round& of_result) {
+  if (!run.personal_in_round) return shared;
+  if (run.nodes_here() != 1) return {};
+  const auto own = run.personal_in_round(shared, of_result.personal_models);
+  return own.empty() ? messages::tensor() : own.front().model;
+}
+
+}  // namespace
+
 run_result progress::outcome() const {
   run_result r = own_result();
   if (agreement_) agreement_->complete(r);
@@ -405,7 +418,8 @@ run_result progress::result(time_point now) const {
   if (plan_->assess && r.succeeded()) plan_->assess(r);
   if (plan_->options.hosts.agree_on_model && !agreement_ && r.succeeded())
     r.swarm_model = {r.model, r.model_hash, r.loss, r.accuracy};
-  if (plan_->examine) r.held_out = plan_->examine(r.model);
+  const auto used = model_in_use(*plan_, r.model, best_.model.empty() ? latest_figures() : best_);
+  if (plan_->examine && !used.empty()) r.held_out = plan_->examine(used);
   if (plan_->replay) r.replay = plan_->replay(r.model);
   if (plan_->backdoor) r.backdoor_success = plan_->backdoor(r.model).accuracy;
   return r;
