@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "actors/core/compatibility/rule_limits.hpp"
 #include "actors/core/compatibility/table.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/simulator/fault_schedule.hpp"
@@ -257,6 +258,7 @@ void check_scenario(const scenario& drawn, const settings_reader& reader) {
   if (drawn.on_hosts()) context.host = drawn.options.hosts.list.front().name;
   const auto ready = prepare(drawn.options);
   check_compatibility({ready.run, none, context});
+  require_progress(ready.run);
   simulated_organiser organiser(drawn.options);
   for (const auto& fault : drawn.host_faults) {
     if (!fault.changes_list()) continue;

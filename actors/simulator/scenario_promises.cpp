@@ -106,16 +106,11 @@ std::map<std::string, messages::duration> hosts_that_return(const scenario& draw
     if (!can_go_on(drawn, remaining, false)) return {};
     remaining = survivors;
   }
-  // Voters without a common update may never agree, and the run warns of that.
-  // It also warns of server optimizers that follow different updates.
-  // Nor are links timely for them if a message takes longer than a wait that is fixed.
-  const bool moments_differ =
-      o.rounds.quorum < 1 && !std::holds_alternative<server::plain>(o.server.step);
+  // Links are not timely for voters if a message takes longer than a wait that is fixed.
   const bool waits_too_little =
       o.emulate.latency > o.coordination.wait &&
       (!o.rounds.has_default_deadline() || o.coordination.wait != coordination_options{}.wait);
-  const bool may_disagree = o.coordination.mode == coordination_mode::vote &&
-                            (o.rounds.quorum <= 0.5 || moments_differ || waits_too_little);
+  const bool may_disagree = o.coordination.mode == coordination_mode::vote && waits_too_little;
   const bool crashes = !o.faults.crashes.empty() || !drawn.message_crashes.empty();
   // A sample, or the buckets that a crash leaves, may be too few for the rule by chance.
   const bool may_lack_updates = o.rounds.sample < 1 || (o.secure_aggregation.enabled && crashes);
@@ -128,8 +123,6 @@ std::map<std::string, messages::duration> hosts_that_return(const scenario& draw
 /// The hosts without faults, if they have the root, a quorum and a majority.
 std::set<std::string> hosts_that_finish(const scenario& drawn) {
   const auto& o = drawn.options;
-  // Voters without a common update may never agree, and the run warns of that.
-  if (o.coordination.mode == coordination_mode::vote && o.rounds.quorum <= 0.5) return {};
   std::set<std::string> names;
   std::size_t nodes = 0;
   for (std::size_t i = 0; i < o.hosts.list.size(); ++i) {

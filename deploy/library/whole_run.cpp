@@ -118,8 +118,10 @@ whole_run::~whole_run() {
 void whole_run::check_combinations(const actors::plug_ins& own) {
   actors::check_compatibility({ready_.run, own, context_of(options_, wishes_)});
   if (!own.resumed && options_.defaults.set == default_set::current &&
-      !options_.program.enabled() && !own.program)
+      !options_.program.enabled() && !own.program) {
     actors::require_byzantine_count({ready_.run, own, context_of(options_, wishes_)});
+    actors::require_progress(ready_.run);
+  }
   own_ = own;
 }
 

@@ -79,6 +79,11 @@ PROVOKED = {
     "does not work with …": f"{RUN} --set rounds.fedbuff=true",
     "warning: … has no effect with …": f"{RUN} --set exchange.flush=true",
     "excludes f updates, and f is 0": f"{RUN} --set aggregation.rule=trimmed_mean",
+    "voters may have no update in common":
+        f"{RUN} --set topology.kind=mesh --set coordination.mode=vote --set rounds.quorum=0.5",
+    "the voters' server optimizers follow different updates":
+        f"{RUN} --set topology.kind=mesh --set coordination.mode=vote --set rounds.quorum=0.8 "
+        "--set server.kind=momentum",
     "starts with a layer of … but the examples of data set … have … features":
         f"{RUN} --set model.layers=[784,10]",
     "its side must be odd, or its padding said":

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/compatibility/rule_limits.hpp"
 #include "actors/core/compatibility/table.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
@@ -148,6 +149,17 @@ TEST_CASE("a vote that loses its quorum to absences in the last round ends the r
   CHECK(report.outcome == "quorum_lost");
 }
 
+TEST_CASE("voters that may never agree do not begin a new run") {
+  const auto check = [](const std::string& settings) {
+    actors::require_progress(actors::prepare(scenario_with(settings).options).run);
+  };
+  const std::string vote = "topology.kind=mesh; coordination.mode=vote; rounds.quorum=";
+  CHECK_NOTHROW(check(vote + "0.6"));
+  CHECK_THROWS_WITH(check(vote + "0.5"), doctest::Contains("no update in common"));
+  CHECK_NOTHROW(check(vote + "1; server.kind=momentum"));
+  CHECK_THROWS_WITH(check(vote + "0.9; server.kind=momentum"), doctest::Contains("optimizers"));
+}
+
 TEST_CASE("simulator: seeds with rare coincidences of faults pass") {
   for (const std::uint64_t seed :
        {4000689U,   4012736U,   4014235U,   6013268U,   6005132U,   6005456U,   6006133U,
@@ -160,7 +172,7 @@ TEST_CASE("simulator: seeds with rare coincidences of faults pass") {
         894723U,    903633U,    901474U,    901917U,    910264U,    910821U,    270120444U,
         270122518U, 270123126U, 270125448U, 270140387U, 270141541U, 270162963U, 270200606U,
         270200896U, 270203418U, 270204674U, 270207009U, 270607164U, 270608757U, 270609154U,
-        270900356U, 770000731U}) {
+        270900356U, 770000731U, 920000738U, 921000847U}) {
     const auto report =
         actors::simulate_scenario(actors::draw_scenario(seed, deploy::small_swarm_reader()));
     CHECK_MESSAGE(report.checks.violations.empty(), seed);
@@ -168,10 +180,14 @@ TEST_CASE("simulator: seeds with rare coincidences of faults pass") {
 }
 
 TEST_CASE("voters without a common update agree once the late updates have come") {
-  auto drawn = actors::draw_scenario(4000315, deploy::small_swarm_reader());
+  auto drawn = written_scenario(  // only a stored run can have this quorum
+      "swarm.nodes=9; swarm.seed=849271846; topology.kind=mesh; coordination.mode=vote; "
+      "rounds.quorum=0.3; rounds.deadline=274ms; rounds.deadlines_missed_max=1; "
+      "rounds.sample=0.85; strategy.schedule=cosine; faults.work=22ms",
+      {4, 5});
   const auto result = actors::run_scenario(drawn).results.at(0);
   CHECK(result.succeeded());
-  CHECK(result.warnings.at(0).starts_with("with a rounds.quorum of 0.5 or less"));
+  CHECK(std::ranges::any_of(result.per_round, [](const auto& one) { return one.term >= 3; }));
   drawn.options.rounds.quorum = 0.7;
   CHECK(actors::run_scenario(drawn).results.at(0).succeeded());
 }

@@ -202,11 +202,8 @@ TEST_CASE("a host that restarts rejoins, and accepts no envelope of its earlier 
     for (const auto& result : swarm.history().results) {
       CHECK(result.stopped_by == stop_reason::rounds_done);
     }
-    const auto from_earlier_connection = [](const auto& event) {
-      const auto* envelope = std::get_if<actors::run_history::envelope>(&event.what);
-      return envelope != nullptr && !envelope->same_connection;
-    };
-    CHECK(std::ranges::any_of(swarm.history().events, from_earlier_connection));
+    CHECK_FALSE(std::ranges::all_of(swarm.history().envelopes,
+                                    &actors::run_history::envelope::same_connection));
     actors::invariant_checks checks;
     actors::check_envelopes(swarm.history(), checks);
     CHECK(checks.count(actors::invariant::no_replay) > 100);

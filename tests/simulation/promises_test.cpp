@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/core/compatibility/rule_limits.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
 #include "tests/simulation/written_scenario.hpp"
@@ -195,8 +196,9 @@ TEST_CASE("defence: nodes that retire cannot take a swarm below its bound unnoti
       "needs at least 5 updates, but some aggregation may get only 4 in round 3";
   for (const char* kind : {"star", "mesh", "gossip; topology.fanout=4"}) {
     CHECK_THROWS_WITH(result_with(swarm + kind), doctest::Contains(problem.c_str()));
-    CHECK(
-        result_with(swarm + kind + "; aggregation.rule=median").warnings.at(0).ends_with(problem));
+    const auto chosen = written_scenario(swarm + kind + "; aggregation.rule=median");
+    CHECK_THROWS_WITH(actors::require_progress(actors::prepare(chosen.options).run),
+                      doctest::Contains(problem.c_str()));
   }
 }
 

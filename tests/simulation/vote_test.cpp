@@ -118,6 +118,7 @@ TEST_CASE("liars that lead have nothing poisoned committed") {
 TEST_CASE("two halves decide nothing without each other, and go on when they are back") {
   auto o = voters(4, 30);
   o.rounds.quorum = 0.5;
+  o.defaults.set = default_set::stored;  // a new run needs a higher quorum
   o.faults.work = 20ms;
   o.emulate.partitions = {{300ms, 3s, {{node_id{0}, node_id{1}}}}};
   one_numbers swarm(4);
@@ -177,6 +178,7 @@ TEST_CASE("who is away, or has lost its state, goes on from what was decided") {
 TEST_CASE("without a quorum nothing is decided, and the run ends for want of it") {
   auto o = voters(4, 20);
   o.rounds.quorum = 0.5;
+  o.defaults.set = default_set::stored;  // a new run needs a higher quorum
   o.rounds.deadlines_missed_max = 3;
   o.faults.absences = {{{2}, {5}, {21}}, {{3}, {5}, {21}}};
   const auto result = on_virtual_time(o);

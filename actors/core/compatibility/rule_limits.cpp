@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "actors/core/compatibility/idle_nodes.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
 #include "aggregation/detection/detector.hpp"
 
@@ -198,6 +199,26 @@ bool rule_excludes_nobody(const swarm_facts& facts, conflict& found) {
     return true;
   }
   return false;
+}
+
+void require_progress(const plan& run) {
+  if (const auto why = too_few_working(run, {1}); !why.empty()) {
+    throw invalid_swarm("population",
+                        why + "\nhint: keep more nodes working, or lower aggregation.byzantine");
+  }
+  const auto quorum = run.options.rounds.quorum;
+  if (!run.votes() || quorum >= 1) return;
+  if (!std::holds_alternative<server::plain>(run.options.server.step)) {
+    throw invalid_swarm(
+        "rounds.quorum",
+        "below 1, the voters' server optimizers follow different updates, so the "
+        "voters may never agree\nhint: set rounds.quorum: 1, or remove server.kind");
+  }
+  if (quorum > 0.5) return;
+  throw invalid_swarm(
+      "rounds.quorum",
+      "at 0.5 or less, voters may have no update in common, and never agree\n"
+      "hint: set a quorum above 0.5; the vote needs over two thirds of them anyway");
 }
 
 void require_byzantine_count(const swarm_facts& facts) {

@@ -28,6 +28,8 @@ bool rule_excludes_nobody(const swarm_facts& facts, conflict& found);
 /// For a run that begins; one that was stored goes on with a warning.
 /// Throws: invalid_swarm if `rule_excludes_nobody`.
 void require_byzantine_count(const swarm_facts& facts);
+/// For a run that begins. Throws: invalid_swarm if it may lose its quorum without any fault.
+void require_progress(const plan& run);
 /// A swarm optimizer has a rule that reads parameters.
 bool rule_mixes_points(const swarm_facts& facts, conflict& found);
 bool detector_cannot_compare(const swarm_facts& facts, conflict& found);

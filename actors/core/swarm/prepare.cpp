@@ -324,24 +324,10 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
     for (auto& text : defence_warnings_on_hosts(run))
       run.warn(run_cause::weak_defence, std::move(text));
   }
-  if (run.votes() && run.options.rounds.quorum <= 0.5) {
-    run.warn(
-        run_cause::unusual_setting,
-        "with a rounds.quorum of 0.5 or less, voters may have no update in common, and then reject "
-        "each other's models; raise it if the run ends with quorum_lost");
-  } else if (run.votes() && run.options.rounds.quorum < 1 &&
-             !std::holds_alternative<server::plain>(run.options.server.step)) {
-    run.warn(run_cause::unusual_setting,
-             "with a rounds.quorum below 1, the voters' server optimizers follow different "
-             "updates, and voters may reject each other's models; set it to 1 if the run ends "
-             "with quorum_lost");
-  }
   check_compatibility({run, own, context});
-  if (auto why = too_few_working(run, {1}); !why.empty()) {
-    if (promised)
-      throw invalid_swarm("aggregation.byzantine",
-                          why + "\nhint: keep more nodes working, or lower aggregation.byzantine");
-    run.warn(run_cause::weak_defence, "population: " + why);
+  if (const auto why = promised ? too_few_working(run, {1}) : ""; !why.empty()) {
+    throw invalid_swarm("aggregation.byzantine",
+                        why + "\nhint: keep more nodes working, or lower aggregation.byzantine");
   }
   check_weights(run.options, *run.graph);
   check_coordination(run);

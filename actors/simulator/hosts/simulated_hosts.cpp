@@ -240,7 +240,7 @@ void simulated_hosts::open(connection_id on, const messages::parcel& whole,
   const std::uint64_t before = receiver.counters().frames_received;
   receiver.courier_to(sockets_[on].other).receive(on, whole);
   what.accepted = receiver.counters().frames_received != before;
-  if (network_.replay_rate > 0) recorder_->record(what);
+  if (network_.replay_rate > 0) recorder_->history().envelopes.push_back(what);
 }
 
 }  // namespace starling::actors

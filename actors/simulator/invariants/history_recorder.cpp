@@ -146,9 +146,7 @@ void history_recorder::on_crash(messages::node_id member, const std::exception& 
 std::string trace_of(const run_history& history) {
   messages::content_hash hash;
   for (const auto& event : history.events) {
-    if (std::holds_alternative<run_history::envelope>(event.what) ||
-        std::holds_alternative<run_history::started>(event.what))
-      continue;
+    if (std::holds_alternative<run_history::started>(event.what)) continue;
     hash.add(static_cast<std::uint64_t>(event.at.count()));
     hash.add(event.what.index());
     if (const auto* in = std::get_if<run_history::received>(&event.what)) {

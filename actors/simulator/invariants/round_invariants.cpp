@@ -30,10 +30,14 @@ class round_checker {
       send(out->message);
     } else if (const auto* report = std::get_if<member_report>(&event.what)) {
       check_report(*report, event.at);
+      if (has_buffer(report->member) && report->what == member_report::kind::closed)
+        buffers_[report->round] = state_of(report->member);
     } else if (const auto* restart = std::get_if<run_history::restarted>(&event.what)) {
       state_of(restart->member) = {.last_report_at = event.at};
+      if (has_buffer(restart->member)) restore_buffer(state_of(restart->member));
     } else if (const auto* start = std::get_if<run_history::started>(&event.what)) {
       graphs_[host_] = start->graph.get();
+      resumed_[host_] = start->resumed;
     } else if (std::holds_alternative<run_history::connection_lost>(event.what)) {
       all_hosts_present_ = false;
     }
@@ -71,6 +75,18 @@ class round_checker {
   /// A replaced root may go on for a round beside the new one, so each host's is checked by itself.
   member_state& state_of(node_id id) {
     return members_[{id, id.value < graph().nodes() ? 0 : host_ + 1}];
+  }
+
+  [[nodiscard]] bool has_buffer(node_id id) const {
+    return rounds_->fedbuff && id.value >= graph().nodes();
+  }
+
+  /// A checkpoint holds the updates that FedBuff's root had received and not yet used.
+  void restore_buffer(member_state& root) {
+    const auto saved = buffers_.find(std::exchange(resumed_[host_], {}));
+    if (saved == buffers_.end()) return;
+    root.received = saved->second.received;
+    root.unused = saved->second.unused;
   }
 
   /// It changes with the list of hosts.
@@ -284,6 +300,8 @@ class round_checker {
   std::map<std::size_t, const topology*> graphs_;
   std::set<std::tuple<node_id, round_number, node_id>> asked_;  ///< Who, for which update.
   std::size_t host_ = 0;
+  std::map<round_number, member_state> buffers_;  ///< FedBuff's root, after each round.
+  std::map<std::size_t, round_number> resumed_;   ///< By host, until its root has started.
   bool all_hosts_present_ = true;
 };
 

@@ -43,7 +43,7 @@ struct run_history {
     messages::round_number resumed;
   };
   struct event {
-    std::variant<sent, received, member_report, restarted, envelope, connection_lost, started> what;
+    std::variant<sent, received, member_report, restarted, connection_lost, started> what;
     messages::duration at{};  ///< Since the start. Exact for reports, a lower bound for the rest.
     std::size_t host = 0;
   };
@@ -79,6 +79,8 @@ struct run_history {
   bool one_model = false;  ///< See `has_one_model`.
   /// "HOST: why", for each automatic ban, proof of equivocation, or finding about an audit log.
   std::vector<std::string> accusations{};
+  /// With replays. Most carry heartbeats, so a slow run has many more of these than events.
+  std::vector<envelope> envelopes{};
   std::vector<local_work> work{};  ///< On hosts; once for each node and round that it is asked for.
 
   [[nodiscard]] bool is_honest(messages::node_id id) const { return !is_adversary(options, id); }

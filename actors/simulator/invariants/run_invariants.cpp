@@ -37,15 +37,13 @@ void check_ending(const run_history& history, invariant_checks& checks) {
 
 void check_envelopes(const run_history& history, invariant_checks& checks) {
   std::set<std::uint64_t> accepted;
-  for (const auto& event : history.events) {
-    const auto* envelope = std::get_if<run_history::envelope>(&event.what);
-    if (envelope == nullptr) continue;
-    const bool replayed = accepted.contains(envelope->number) || !envelope->same_connection;
-    if (envelope->accepted) accepted.insert(envelope->number);
+  for (const auto& envelope : history.envelopes) {
+    const bool replayed = accepted.contains(envelope.number) || !envelope.same_connection;
+    if (envelope.accepted) accepted.insert(envelope.number);
     if (!replayed) continue;
-    checks.check(invariant::no_replay, !envelope->accepted, [&] {
-      return "envelope " + std::to_string(envelope->number) + " was accepted " +
-             (envelope->same_connection ? "twice" : "on a later connection");
+    checks.check(invariant::no_replay, !envelope.accepted, [&] {
+      return "envelope " + std::to_string(envelope.number) + " was accepted " +
+             (envelope.same_connection ? "twice" : "on a later connection");
     });
   }
 }

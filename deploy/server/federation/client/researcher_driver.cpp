@@ -228,7 +228,7 @@ void fit_healing_to_sites(const json& known, const json& stated, run_plan& plan)
            !version.starts_with("0.5.");
   };
   if (std::count_if(known.begin(), known.end(), is_current) == std::ssize(plan.sites)) return;
-  for (const auto* key : {"hosts.continue_with", "hosts.return_within"}) {
+  for (const auto* key : {"hosts.continue_with", "hosts.return_within", "hosts.agree_on_model"}) {
     if (!stated.contains(key)) plan.settings.erase(key);
   }
 }
@@ -252,7 +252,9 @@ void check_plan(const run_plan& plan) try {
   auto options = options_of(plan);
   options.checkpoint.path = "checkpoint";
   const auto check = [&](const actors::plug_ins& own, const actors::run_context& context) {
-    actors::require_byzantine_count({actors::plan_swarm(options, own, context), own, context});
+    const auto run = actors::plan_swarm(options, own, context);
+    actors::require_byzantine_count({run, own, context});
+    actors::require_progress(run);
   };
   if (plan.kind == run_kind::training)
     check({}, {.known = actors::run_context::stage::task, .site_data = true});

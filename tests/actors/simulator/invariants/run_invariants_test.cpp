@@ -23,16 +23,16 @@ TEST_CASE("NoCrash fires for an exception, and for a node that failed for good")
 
 TEST_CASE("NoReplay fires for an accepted copy, and counts only copies as checks") {
   history h;
-  h.add(run_history::envelope{1, true, true});
-  h.add(run_history::envelope{2, true, true});
-  h.add(run_history::envelope{1, true, false});
+  h.envelopes.push_back({1, true, true});
+  h.envelopes.push_back({2, true, true});
+  h.envelopes.push_back({1, true, false});
   CHECK(h.violations().empty());
   CHECK(h.checks().count(invariant::no_replay) == 1);
   SUBCASE("on the same connection") {
-    h.add(run_history::envelope{1, true, true});
+    h.envelopes.push_back({1, true, true});
   }
   SUBCASE("on a later one") {
-    h.add(run_history::envelope{3, false, true});
+    h.envelopes.push_back({3, false, true});
   }
   CHECK(h.violations() == names{"NoReplay"});
 }
