@@ -87,6 +87,9 @@ group clusters 30 \
   '^deploy/(fleet|cli/fleet|containers|monitoring)/|^actors/metrics/|/integration/clusters/' \
   "slurmctld slurmd slurm-client munge catatonit iproute2 iptables procps \
     mmdebstrap buildah runc containerd containernetworking-plugins ${packages_package[*]}"
+group life_cycle 30 \
+  '^actors/(core/checkpoint|network/agreement)/|^deploy/library/(state|resume)/|/life_cycle/' \
+  'slurmctld slurmd slurm-client munge catatonit iproute2 iptables procps'
 network_paths='^(transports|actors/network/host)/|/(nat|network|listening)_test|/emulated_network'
 group network 14 \
   "$network_paths|/integration/healing/" \

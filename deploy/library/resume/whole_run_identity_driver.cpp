@@ -44,6 +44,7 @@ void whole_run::identify_run() {
   actors::agreement_terms terms{actors::to_lines(lasting),
                                 run.resumed ? run.resumed->note("nonce") : ""};
   terms.quorum_settings = actors::to_lines(binding_settings(options_));
+  terms.hides_figures = !is_new_with_current_defaults_;  // in a federation
   if (!messages::is_lowercase_hex(terms.nonce, 32)) {
     if (sodium_init() < 0) throw std::runtime_error("libsodium cannot be used here");
     std::array<std::byte, 16> fresh{};
@@ -70,7 +71,8 @@ void whole_run::identify_run() {
         actors::own_nodes_text(options_, wishes_.host->name);
   if (options_.defaults.set == default_set::current)
     run.checkpoint_notes[current_defaults_note] = "yes";
-  run.checkpoint_notes[rounds_max_note] = std::to_string(options_.rounds.max);
+  for (auto& [path, value] : followed_settings(options_))
+    run.checkpoint_notes[path] = std::move(value);
   if (!changes_.empty()) run.checkpoint_notes[changes_note] = changes_;
   run.checkpoint_notes["settings"] = actors::to_lines(trajectory_settings(options_));
   run.agreement = std::make_shared<const actors::agreement_terms>(std::move(terms));

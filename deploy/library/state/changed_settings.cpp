@@ -36,6 +36,15 @@ std::string value_or_base(const actors::setting_map& settings, const std::string
 
 }  // namespace
 
+actors::setting_map followed_settings(const swarm_options& options) {
+  actors::setting_map followed{{rounds_max_note, std::to_string(options.rounds.max)}};
+  for (const char* path : {"script.config", "script.arguments"}) {
+    if (const key* one = find_key(path); one != nullptr && options.script.enabled())
+      followed[path] = one->write(options).value_or("");
+  }
+  return followed;
+}
+
 bool is_adjustable(std::string_view key) {
   constexpr std::array<std::string_view, 4> adjustable{"strategy.learning_rate",
                                                        "strategy.scale_decay", "rounds.deadline",
@@ -67,9 +76,10 @@ std::string changes_since(const swarm_options& options, const actors::checkpoint
   std::string lines;
   for (const auto& path : adjusted_keys(now, saved))
     lines += line(path, value_or_base(then, path, options), value_or_base(now, path, options));
-  const auto rounds = std::to_string(options.rounds.max);
-  if (const auto before = saved.note(rounds_max_note); !before.empty() && before != rounds)
-    lines += line("rounds.max", before, rounds);
+  for (const auto& [path, value] : followed_settings(options)) {
+    if (const auto before = saved.note(path); !before.empty() && before != value)
+      lines += line(path, before, value);
+  }
   return lines;
 }
 

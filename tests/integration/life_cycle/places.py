@@ -276,15 +276,17 @@ class Federation(Place):
     def submit(self):
         code = ["--code", self.workload.code] if self.workload.code else []
         self.write_file()
-        words = ["swarm.yaml", f"--minimum={len(self.sites) - 1}", *code, *self.script]
+        submit = "federation", "submit", "--as", self.members.folder / "lab", "--data", "patients"
+        words = ["swarm.yaml", "--set=rounds.patience=0", *code, *self.script]
+        if code:  # a run with a minimum would begin before the last steward has approved it
+            trial = self.call(*submit, *words).split()[0]
+            self.members.approve(trial, *self.workload.sites)
+            self.members.lab("stop", trial)
+        words.append(f"--minimum={len(self.sites) - 1}")
         if self.workload.is_program:
             masks = json.dumps("secure_aggregation" in self.workload.settings)
             words = ["study.onnx", f"--set=secure_aggregation.enabled={masks}"]
-        run = self.call("federation", "submit", "--as", self.members.folder / "lab", "--data",
-                        "patients", *words)
-        self.run = self.members.state(run.split()[0])["id"]
-        if code:
-            self.members.approve(self.run, *self.workload.sites)
+        self.run = self.members.state(self.call(*submit, *words).split()[0])["id"]
         for site in self.sites:
             site.folder = self.members.folder / site.names[0] / "runs" / self.run
             site.log = site.folder / "events.jsonl"
