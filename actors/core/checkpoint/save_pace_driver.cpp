@@ -24,7 +24,8 @@ save_pace::save_pace(save_pace_options options, std::function<time_point()> cloc
     : options_(options),
       clock_(std::move(clock)),
       last_closed_(clock_()),
-      last_write_(last_closed_) {}
+      last_write_(last_closed_),
+      write_seconds_(options.write_seconds_guess) {}
 
 std::uint64_t save_pace::stride_in(std::uint64_t round) const {
   if (strides_.empty()) strides_[0] = affordable_stride(pace_seconds(now() - last_write_));
@@ -82,9 +83,10 @@ bool save_pace::round_closed(round_number r, bool is_written, round_gate& gate) 
     closed_round_ = r.value;
     const bool is_kept = is_written || r.value % stride_in(r.value) == 0;
     if (is_kept) ++rounds_kept_;
-    // The stride grows only after a kept round, so that none is put off for ever.
+    // A measured stride grows only after a kept round, so that none is put off for ever.
+    const bool may_grow = is_kept || rounds_kept_ == 0;
     if (const auto stride = affordable_stride(seconds_per_round());
-        stride < strides_.rbegin()->second || (is_kept && stride > strides_.rbegin()->second))
+        stride < strides_.rbegin()->second || (may_grow && stride > strides_.rbegin()->second))
       strides_[std::max(next.value, r.value + 1)] = stride;
     while (strides_.size() > 1 && std::next(strides_.begin())->first <= r.value)
       strides_.erase(strides_.begin());

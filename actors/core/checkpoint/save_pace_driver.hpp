@@ -23,6 +23,7 @@ struct save_pace_options {
   double copy_share = 0.01;        ///< 1: every round is kept.
   messages::duration allowance{};  ///< Every round is kept until the copies have taken so long.
   double copy_seconds_guess = 0;   ///< Of one round, until a copy has been measured.
+  double write_seconds_guess = 0;  ///< Likewise of one checkpoint.
 };
 
 /// Chooses the rounds that are kept and written. Safe to use from any thread.
@@ -73,7 +74,7 @@ class save_pace {
   std::uint64_t rounds_kept_ = 0;
   std::optional<double> round_seconds_;  ///< A moving mean.
   double copy_seconds_ = 0;              ///< Of all kept rounds.
-  double write_seconds_ = 0;             ///< Of the last checkpoint.
+  double write_seconds_;                 ///< Of the last checkpoint.
   std::optional<pending_stop> stop_;
 };
 

@@ -45,6 +45,7 @@ std::shared_ptr<save_pace> pace_of(const plan& run, std::function<messages::time
   if (!has_small_states(run)) {
     pace.copy_seconds_guess =
         seconds_per_parameter * static_cast<double>(run.nodes_here() * run.dimension);
+    pace.write_seconds_guess = 3 * pace.copy_seconds_guess;  // with hashes, and flushed
   }
   // No other host can give a root its moments and reputations back.
   if (run.home && run.graph->aggregators() > 0 && !run.root_elsewhere() &&

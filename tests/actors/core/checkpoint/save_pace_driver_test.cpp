@@ -82,13 +82,15 @@ TEST_CASE("save pace: the interval follows the cost, so that saving takes at mos
 }
 
 TEST_CASE("save pace: a large state is copied in the first rounds only if they are long") {
-  paced_run brief({.interval = 1min, .copy_seconds_guess = 0.5}, {300ms, 700ms, 1s});
-  brief.run_for(10s);
-  CHECK(brief.share() == 0);
-  brief.run_for(2min);
+  const actors::save_pace_options large{
+      .interval = 1min, .copy_seconds_guess = 0.6, .write_seconds_guess = 1.8};
+  paced_run brief(large, {300ms, 700ms, 2s});
+  for (int i = 0; i < 30; ++i) {
+    brief.run_for(10s);
+    CHECK(brief.share() < 0.02);
+  }
   CHECK(brief.written_at.time_since_epoch() > 1min);
-  CHECK(brief.share() < 0.02);
-  paced_run slow({.interval = 1min, .copy_seconds_guess = 0.5}, {5min, 700ms, 1s});
+  paced_run slow(large, {5min, 700ms, 2s});
   CHECK(slow.step());
 }
 
