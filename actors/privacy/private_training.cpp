@@ -8,6 +8,7 @@
 
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
+#include "actors/core/round/resting.hpp"
 #include "actors/privacy/member_noise.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
@@ -20,14 +21,19 @@ namespace starling::actors {
 namespace {
 
 /// A learner that answers with the unchanged model once its budget is spent. That uses no data,
-/// and lets the round close. It claims no examples, so the round does not count for its site.
+/// and lets the round close. The round does not count for its site.
 class budgeted_learner final : public optimizers::wrapping_strategy<> {
  public:
   /// `charge` is asked before each round; empty: the inner learner withholds what is not covered.
   /// `steps`: those of a client, which also withholds its update when it fails.
+  /// `rows`: the public count, which weighs its updates.
   budgeted_learner(std::unique_ptr<optimizers::strategy> inner, std::function<bool()> charge,
+                   messages::sample_count rows = {},
                    std::shared_ptr<const optimizers::private_steps> steps = nullptr)
-      : wrapping_strategy(std::move(inner)), charge_(std::move(charge)), steps_(std::move(steps)) {}
+      : wrapping_strategy(std::move(inner)),
+        charge_(std::move(charge)),
+        rows_(rows),
+        steps_(std::move(steps)) {}
 
   optimizers::proposal propose(messages::round_number round) override {
     if (charge_ && !charge_()) return unchanged();
@@ -40,9 +46,12 @@ class budgeted_learner final : public optimizers::wrapping_strategy<> {
   }
 
  private:
-  [[nodiscard]] optimizers::proposal unchanged() const { return {parameters(), parameters(), {}}; }
+  [[nodiscard]] optimizers::proposal unchanged() const {
+    return {parameters(), parameters(), rows_, resting_score};
+  }
 
   std::function<bool()> charge_;
+  messages::sample_count rows_;
   std::shared_ptr<const optimizers::private_steps> steps_;
 };
 
@@ -126,11 +135,12 @@ learner_factory with_row_privacy(prepared& out, const optimizers::model& learned
              optimizers::learning_task task,
              const optimizers::learner_options& o) -> std::unique_ptr<optimizers::strategy> {
     auto own = options_of_node(common, account, o.node, task.examples.size());
+    const auto rows = own.samples;
     auto made = optimizers::make_private_learner(learner, how, std::move(task), o, std::move(own));
     // An update without its share of the noise would weaken its bucket's, so it stays withheld.
     // An asynchronous star leaves the remaining rounds to the nodes that have budget left.
     if (shared || waits_for_none) return made;
-    return std::make_unique<budgeted_learner>(std::move(made), nullptr);
+    return std::make_unique<budgeted_learner>(std::move(made), nullptr, rows);
   };
 }
 
@@ -155,7 +165,8 @@ void add_client_privacy(plan& run, std::size_t dimension) {
     client.train_privately(steps);
     made = optimizers::with_public_figures(std::move(made), steps);
     if (waits_for_none) return made;
-    return std::make_unique<budgeted_learner>(std::move(made), nullptr, steps);
+    return std::make_unique<budgeted_learner>(std::move(made), nullptr, steps->options().samples,
+                                              steps);
   };
 }
 

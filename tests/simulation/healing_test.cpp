@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/reports/host_presence.hpp"
+#include "actors/core/round/resting.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
 #include "actors/simulator/scenario_promises.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
@@ -102,6 +103,7 @@ class boasting_strategy final : public optimizers::wrapping_strategy<> {
   optimizers::proposal propose(messages::round_number round) override {
     auto proposed = inner_->propose(round);
     proposed.samples = {1};
+    proposed.score = 0;
     return proposed;
   }
 };
@@ -150,6 +152,20 @@ TEST_CASE("life cycle: the record has only the rounds that a private site has tr
                                   static_cast<std::uint8_t>(stop_reason::privacy_budget)));
     }
   }
+}
+
+TEST_CASE("life cycle: a site whose budget is spent keeps its weight in the mean") {
+  const auto drawn = overdrawn_swarm("star", "; privacy.rows=30");
+  std::size_t rested = 0;
+  for (const auto& event : actors::run_scenario(drawn).events) {
+    const auto* out = std::get_if<actors::run_history::sent>(&event.what);
+    const auto* update =
+        out == nullptr ? nullptr : std::get_if<messages::model_update>(&out->message.what);
+    if (update == nullptr) continue;
+    CHECK(update->samples.value == 30);
+    if (!actors::is_trained(drawn.options, update->samples, update->score.value())) ++rested;
+  }
+  CHECK(rested > 0);
 }
 
 TEST_CASE("life cycle: an asynchronous run warns of a site that has missed many rounds") {

@@ -9,6 +9,7 @@
 #include "actors/core/jury/running_statistics.hpp"
 #include "actors/core/plan/update_tally.hpp"
 #include "actors/core/reports/run_result.hpp"
+#include "actors/core/round/resting.hpp"
 #include "aggregation/robust/claim_bounds.hpp"
 #include "aggregation/robust/coordinate_wise/median.hpp"
 #include "messages/types/random.hpp"
@@ -113,7 +114,8 @@ void jury::note(std::span<const refused_proposal> refused, const round& closing)
       // An update that stands in for an earlier one counts in its own round.
       const bool stands_in =
           *of > closing.number() && plan_->options.rounds.mode != round_mode::asynchronous;
-      trained_in_.edit().push_back(one.samples.value == 0 || stands_in ? round_number{} : *of);
+      const bool counts = is_trained(plan_->options, one.samples, one.score) && !stands_in;
+      trained_in_.edit().push_back(counts ? *of : round_number{});
       ++of;
     }
   }

@@ -12,6 +12,7 @@
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/update_tally.hpp"
+#include "actors/core/round/resting.hpp"
 
 namespace starling::actors {
 
@@ -174,8 +175,9 @@ void participant::work(effects& out) {
     // At once, because the run may end here before this node hears that the round has closed.
     if (plan_->home && !proposed.withheld) {
       auto& report = out.reports.emplace_back(made_report(member_report::kind::written));
-      report.masked =
-          proposed.samples.value > 0 ? masked_update::trained : masked_update::untrained;
+      report.masked = is_trained(plan_->options, proposed.samples, proposed.score)
+                          ? masked_update::trained
+                          : masked_update::untrained;
     }
   }
   // Known from here on: whoever hears all members would look at one after the other.

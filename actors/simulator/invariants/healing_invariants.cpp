@@ -4,6 +4,7 @@
 #include <set>
 #include <span>
 
+#include "actors/core/round/resting.hpp"
 #include "aggregation/catalogue/rules.hpp"
 
 namespace starling::actors {
@@ -65,11 +66,15 @@ struct trained_update {
 };
 
 /// None for any other message.
-std::optional<trained_update> trained_update_in(const messages::letter& message) {
+std::optional<trained_update> trained_update_in(const swarm_options& options,
+                                                const messages::letter& message) {
   return std::visit(
       [&](const auto& what) -> std::optional<trained_update> {
         if constexpr (requires { what.samples.value; }) {
-          if (what.samples.value > 0) return trained_update{message.from, what.round.value};
+          double score = 0;
+          if constexpr (requires { what.score.value(); }) score = what.score.value();
+          if (is_trained(options, what.samples, score))
+            return trained_update{message.from, what.round.value};
         }
         return std::nullopt;
       },
@@ -154,7 +159,7 @@ tally tally_of(const run_history& history) {
              (graph.aggregators() > 0 || host_of(history, sender) != event.host);
     };
     if (const auto* in = std::get_if<run_history::received>(&event.what)) {
-      const auto update = trained_update_in(in->message);
+      const auto update = trained_update_in(history.options, in->message);
       if (!update || !counts(update->sender)) continue;
       all.arrived.emplace(update->sender, in->message.to, update->round);
     }

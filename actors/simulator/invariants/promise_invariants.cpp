@@ -5,6 +5,7 @@
 #include <map>
 
 #include "actors/core/checkpoint/root_state.hpp"
+#include "actors/core/round/resting.hpp"
 #include "actors/simulator/invariants/healing_invariants.hpp"
 #include "actors/simulator/invariants/life_cycle_invariants.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
@@ -141,7 +142,7 @@ std::uint64_t rounds_on_the_wire(const run_history& history, std::uint64_t last)
         rounds[report->member].insert(report->round.value);
     } else if (const auto* message = sent_by_honest_node(history, event)) {
       const auto* update = std::get_if<messages::model_update>(&message->what);
-      if (update != nullptr && update->samples.value > 0)
+      if (update != nullptr && is_trained(history.options, update->samples, update->score.value()))
         rounds[message->from].insert(update->round.value);
     }
   }
