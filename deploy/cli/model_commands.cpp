@@ -110,7 +110,8 @@ std::string why_none_held_out(const optimizers::trained_model& model,
   std::error_code error;
   if (model.folder.empty() ||
       !std::filesystem::exists(model.folder / optimizers::held_out_file_name, error)) {
-    return "it needs the held_out.json that a run on data files writes beside model.safetensors";
+    return "it needs the held_out.json that a run on data files writes beside model.safetensors; "
+           "a private run writes none, because it would reveal rows";
   }
   return "these are not the examples that the run read here: rows or unit factors differ, or they "
          "belong to another host, whose own report has their record";

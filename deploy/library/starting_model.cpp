@@ -17,8 +17,6 @@ namespace starling::deploy {
 
 namespace {
 
-constexpr const char* starting_model_note = "starting model";
-
 void require_usable_start(const char* named_by, const std::filesystem::path& path,
                           const run_wishes& wishes) {
   const auto chosen = choose_model(path, model_use::train);

@@ -9,6 +9,9 @@
 
 namespace starling::deploy {
 
+/// A checkpoint's note, with the hash of the model that its run began with.
+inline constexpr const char* starting_model_note = "starting model";
+
 /// Returns the hash of the saved model that the run is told to start from; empty without one.
 ///
 /// Throws: invalid_swarm, for the folder of a failed run, and for another model than that of

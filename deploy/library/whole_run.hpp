@@ -114,6 +114,8 @@ class whole_run {
   void find_own_checkpoint();
   /// Throws: invalid_swarm, if `checkpoint.path` holds an unfinished run of other settings.
   void reject_other_unfinished_run() const;
+  /// Whether `--start-from` asks for a new run, because the unfinished one began untrained.
+  [[nodiscard]] bool starts_over_from_model() const;
   /// Reads `wishes_.resume`, whose adjustable keys may differ.
   [[nodiscard]] messages::result<actors::checkpoint, std::string> read_resumed(data_names& recorded,
                                                                                swarm_use use);

@@ -65,6 +65,27 @@ class Continuing(unittest.TestCase):
     def rounds_after_stop(self):
         return f"--set=rounds.max={self.result()['rounds'] + 3}"
 
+    def test_start_from_begins_a_new_run_and_is_never_ignored(self):
+        for name, rounds in ("one", 2), ("other", 3):
+            self.train(f"--set=rounds.max={rounds}", f"--report={name}")
+        self.stopped("--report=out")
+        self.stopped("--report=out", "--start-from=one")
+        result = json.loads((self.folder / "out/run.json").read_text())
+        self.assertEqual(result["per_round"][0]["round"], 1)
+        words = "--report=out", f"--set=rounds.max={result['rounds'] + 2}"
+        self.assertIn("began with another model",
+                      self.train(*words, "--start-from=other", status=2))
+        self.assertIn("continues after round", self.train(*words, "--start-from=one"))
+
+    def test_a_new_run_keeps_no_rounds_of_the_earlier_one(self):
+        self.stopped("--report=out")
+        rounds = json.loads((self.folder / "out/run.json").read_text())["rounds"]
+        self.train("--report=out", f"--set=rounds.max={rounds + 2}")
+        self.train("--report=out", "--set=rounds.max=2")
+        self.assertEqual([str(one.relative_to(self.folder))
+                          for one in self.folder.glob("out*/rounds.csv.*")], ["out.1/rounds.csv.1"])
+        self.call("verify", "out.1")
+
     def test_a_stopped_run_continues_to_the_bit_and_a_finished_one_begins_anew(self):
         self.stopped("--set=evaluation.every=0")
         stopped = self.result()

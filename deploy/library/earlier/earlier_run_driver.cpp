@@ -51,6 +51,9 @@ messages::result<actors::manifest, std::string> manifest_in(const std::filesyste
 std::set<std::string> result_files_in(const std::filesystem::path& folder) {
   auto names = run_file_names();
   names.merge(round_models_in(folder));
+  // Each continuation has kept the rounds before it.
+  for (int i = 1; std::filesystem::exists(folder / std::format("rounds.csv.{}", i)); ++i)
+    names.insert(std::format("rounds.csv.{}", i));
   actors::log_reader log([](const auto&) {});
   static_cast<void>(actors::read_pieces(folder / actors::audit_log_file,
                                         [&](std::string_view piece) { log.read(piece); }));

@@ -15,7 +15,9 @@
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/task/held_out_rule.hpp"
 #include "deploy/config/table_defaults.hpp"
+#include "deploy/library/model_choice.hpp"
 #include "deploy/library/service/registry.hpp"
+#include "deploy/library/starting_model.hpp"
 #include "deploy/library/state/changed_settings.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/model_fingerprints.hpp"
@@ -140,6 +142,31 @@ messages::result<actors::checkpoint, std::string> whole_run::read_resumed(data_n
   return read_now();
 }
 
+bool whole_run::starts_over_from_model() const {
+  const auto& path = options_.checkpoint.path;
+  const auto& named = input_.starting_model;
+  std::error_code missing;
+  if (named.empty() || !is_regular_file(path, missing)) return false;
+  auto lenient = checkpoints_;
+  lenient.accept_any_swarm();
+  const auto saved = lenient.read(path);
+  // Earlier releases did not record a run's first model.
+  if (!saved || !saved->notes.contains(rounds_max_note) || has_finished(options_, *saved))
+    return false;
+  const auto first = saved->note(starting_model_note);
+  if (first.empty()) return true;
+  // A stop replaces the model of the run's own folder.
+  if (first == named || (wishes_.report && hash_of_saved_model(*wishes_.report) == named))
+    return false;
+  if (wishes_.restart_if_changed) return true;
+  throw invalid_swarm("--start-from",
+                      std::format("{} holds an unfinished run after round {}, which began with "
+                                  "another model; leave out --start-from to continue it, or begin "
+                                  "again with --restart",
+                                  path.string(), saved->round.value),
+                      {run_cause::other_checkpoint});
+}
+
 void whole_run::find_own_checkpoint() {
   const auto& path = options_.checkpoint.path;
   if (!options_.checkpoint.automatic || path.empty()) return;
@@ -152,7 +179,7 @@ void whole_run::find_own_checkpoint() {
     if (auto label = run_finished_in(wishes_.unfinished->run_folder(), options_); !label.empty())
       wishes_.host->finished_runs.push_back(std::move(label));
   }
-  if (wishes_.resume || wishes_.restart) return;
+  if (wishes_.resume || wishes_.restart || starts_over_from_model()) return;
   const auto found =
       unfinished_checkpoint(options_, checkpoints_, wishes_.host ? wishes_.host->name : "");
   if (!found) return reject_other_unfinished_run();
