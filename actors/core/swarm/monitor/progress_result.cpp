@@ -313,7 +313,10 @@ void progress::describe_model(run_result& into) const {
   const bool claimed = models_differed_ && !plan_->evaluate;
   // Clients would evaluate the best shared layers with their latest personal ones.
   const bool can_evaluate = plan_->evaluate || (plan_->external && !plan_->personal_models);
-  if (replaced || (can_evaluate && into.succeeded() && (claimed || pools_evaluations()))) {
+  // A stop has ended the clients, but not the library's own evaluation.
+  const bool is_ready =
+      into.succeeded() || (plan_->evaluate && into.stopped_by == stop_reason::interrupted);
+  if (replaced || (can_evaluate && is_ready && (claimed || pools_evaluations()))) {
     const auto round = into.best_round > 0 ? into.best_round : into.rounds;
     const bool has_stopped_members = !plan_->evaluate && !into.succeeded();
     auto figures = has_stopped_members ? evaluated_round{round, unknown_figure, unknown_figure,
