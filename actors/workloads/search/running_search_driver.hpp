@@ -5,6 +5,7 @@
 #include <memory>
 #include <mutex>
 
+#include "actors/core/plan/swarm_options.hpp"
 #include "actors/core/reports/search_run.hpp"
 #include "actors/workloads/search/evaluator_driver.hpp"
 

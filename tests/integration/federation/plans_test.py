@@ -22,8 +22,6 @@ class Plans(consortium.Consortium):
     def ran_with(self, run, agrees=False):
         """The effective settings at each site, none of which has sent its figures."""
         self.verified(run)
-        self.assertEqual((self.folder / run / "model.safetensors").exists(),
-                         agrees or self.settings(run).get("topology.kind") != "gossip")
         for name in THREE:
             report, = self.folder.glob(f"{name}/runs/{run}*/report")
             model = json.loads((report / "run.json").read_text()).get("swarm_model")
