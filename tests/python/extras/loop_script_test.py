@@ -152,4 +152,5 @@ def test_protections_give_one_model_in_all_three_ways(tmp_path):
             here = folder.run(*flags, "--report", "run")
             assert folder.on_hosts(*flags)[1]["model_hash"] == here["model_hash"]
             sites.verified(run := sites.train(*flags))
-            assert distance(model_in(sites.folder / run), model_in(tmp_path / "run")) == 0
+            assert distance(*(model_in(one / "model.safetensors")
+                              for one in (sites.folder / run, tmp_path / "run"))) == 0

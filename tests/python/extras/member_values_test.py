@@ -65,7 +65,8 @@ def test_lightning_keeps_modes_and_computes_metrics_over_all_batches():
     trainer.fit(module, data)
     torch.testing.assert_close(result.state_dict(), module.state_dict())
     for name, wanted in trainer.validate(module, test)[0].items():
-        assert result.history[-1][name] == pytest.approx(wanted, rel=1e-5)
+        shown = "auroc_mean" if name == "auroc" else name
+        assert result.history[-1][shown] == pytest.approx(wanted, rel=1e-5)
 
 
 def test_rows_are_counted_by_the_loader():
