@@ -33,10 +33,10 @@ def test_lightning_segments_in_all_three_ways(tmp_path):
         module.load_state_dict(saved_tensors(fetched))
     trainer = lightning.Trainer(accelerator="cpu", logger=False, enable_checkpointing=False)
     own = [trainer.validate(module, segment_script.Squares(count))[0] for count in (32, 8)]
-    for name in "dice", "auroc":
+    for name, pooled in ("dice", "dice"), ("auroc", "auroc_mean"):
         assert [one["metrics"][name] for one in result["site_figures"]] == pytest.approx(
             [one[name] for one in own], abs=1e-5)
-        assert figures[name] == pytest.approx(0.8 * own[0][name] + 0.2 * own[1][name], abs=1e-5)
+        assert figures[pooled] == pytest.approx(0.8 * own[0][name] + 0.2 * own[1][name], abs=1e-5)
     assert figures["dice"] > 0.8
 
 
