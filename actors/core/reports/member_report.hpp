@@ -103,7 +103,7 @@ struct member_report {
   /// Others had closed this round, but too few to vouch for its state; 0: no round is repeated.
   messages::round_number repeats_until{};
   bool is_fetched = false;  ///< The root has not computed this round, but taken it from the nodes.
-  masked_update masked = masked_update::none;   ///< With closed.
+  masked_update masked = masked_update::none;   ///< With written.
   std::shared_ptr<const search_step> search{};  ///< A shared search takes no snapshots.
   /// Of `accepted`: those that stood in for a board without an update. Not in snapshots.
   std::uint32_t stand_ins = 0;
