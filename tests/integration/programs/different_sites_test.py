@@ -106,8 +106,9 @@ class Mappings(Case):
         self.assertIn("data.variables", self.call("run", "swarm.yaml", status=2).stderr)
 
     def test_an_undeclared_missing_code_stops_a_program_but_not_its_checkpoint(self):
+        self.folder /= "stored"
         shutil.copytree(pathlib.Path(__file__).parent / "reader_samples/0.5.0/missing_code",
-                        self.folder, dirs_exist_ok=True)
+                        self.folder)
         self.assertIn("--missing age=CODE", self.call("run", "swarm.yaml", status=2).stderr)
         self.call("run", "swarm.yaml", "--resume", "state", "--report", "out")
         self.assertTrue((self.folder / "out/results.json").exists())
