@@ -126,6 +126,9 @@ struct csv {
   std::size_t liars = 0;  ///< The sites whose false profiles the schema withstands. It is no key.
   /// The mapping that a run folder has stored, instead of a file. It is no key.
   std::shared_ptr<const std::vector<optimizers::mapped_variable>> stored_mapping{};
+  std::string person{};  ///< The column that says whose row it is; empty: found out.
+  /// Columns that look as if they identified people, and do not.
+  std::vector<std::string> non_identifying{};
 };
 /// Two .npy files: inputs (n × features) and labels (n).
 struct npy {

@@ -5,7 +5,9 @@
 #include <variant>
 
 #include "actors/privacy/ledger/ledger_file_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
 #include "optimizers/core/data/load.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 
 namespace starling::actors {
 
@@ -30,8 +32,19 @@ class file_ledger_store final : public ledger_store {
       std::filesystem::remove(mark_of(run), ignored);
     }
   }
+  [[nodiscard]] std::string note(const std::string& name) const override {
+    constexpr std::size_t bytes_max = 4 << 20;
+    auto text = optimizers::read_part(notes_folder() / name, 0, bytes_max);
+    return text ? *std::move(text) : std::string();
+  }
+  bool keep_note(const std::string& name, const std::string& text) override {
+    std::error_code reported_below;
+    std::filesystem::create_directories(notes_folder(), reported_below);
+    return pending_file(notes_folder() / name).replace_with(text).empty();
+  }
 
  private:
+  [[nodiscard]] std::filesystem::path notes_folder() const { return location() + ".signed"; }
   [[nodiscard]] std::string mark_of(const std::string& run) const {
     return location() + ".unfinished-" + run;
   }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -26,6 +27,12 @@ class ledger_store {
   /// Whether the run with this label has charged the ledger and not ended. A store may forget that.
   [[nodiscard]] virtual bool is_unfinished(const std::string& /*run*/) const { return false; }
   virtual void set_unfinished(const std::string& /*run*/, bool /*unfinished*/) {}
+
+  // Small texts that last as long as the ledger. A name is safe as that of a file.
+  /// Empty if there is none.
+  [[nodiscard]] virtual std::string note(const std::string& /*name*/) const { return {}; }
+  /// Returns whether it is as durable as a charge.
+  virtual bool keep_note(const std::string& /*name*/, const std::string& /*text*/) { return false; }
 };
 
 /// A ledger that lasts as long as the object. Runs that share it share one budget.
@@ -40,8 +47,16 @@ class memory_ledger final : public ledger_store {
     return unfinished_.contains(run);
   }
   void set_unfinished(const std::string& run, bool unfinished) override;
+  [[nodiscard]] std::string note(const std::string& name) const override {
+    return notes_.contains(name) ? notes_.at(name) : std::string();
+  }
+  bool keep_note(const std::string& name, const std::string& text) override {
+    notes_[name] = text;
+    return true;
+  }
 
  private:
+  std::map<std::string, std::string> notes_;
   std::set<std::string> unfinished_;
   optimizers::privacy_ledger ledger_;
   optimizers::ledger_guard guard_;

@@ -19,7 +19,9 @@ namespace starling::actors {
 
 namespace {
 
+using optimizers::composed_steps;
 using optimizers::gaussian_steps;
+using optimizers::steps_beyond;
 
 constexpr std::uint64_t row_count_purpose = ~std::uint64_t{0};
 
@@ -57,22 +59,6 @@ std::string returning_run_label(const swarm_options& options) {
 }
 
 using step_list = std::vector<gaussian_steps>;
-
-step_list composed_steps(step_list first, const step_list& second) {
-  first.insert(first.end(), second.begin(), second.end());
-  return optimizers::merge_steps(first);
-}
-
-/// The steps of `history` that `held` lacks.
-step_list steps_beyond(step_list history, const step_list& held) {
-  for (auto& entry : history) {
-    for (const auto& other : held) {
-      if (entry.noise != other.noise || entry.sample_rate != other.sample_rate) continue;
-      entry.steps -= std::min(entry.steps, other.steps);
-    }
-  }
-  return optimizers::merge_steps(history);
-}
 
 }  // namespace
 

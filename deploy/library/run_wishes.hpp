@@ -103,6 +103,7 @@ class unfinished_folder;
 /// What is asked of a run beside its figures.
 struct run_wishes {
   std::optional<std::string> metrics{};           ///< HOST:PORT for Prometheus; port 0 picks one.
+  std::string metrics_token{};                    ///< What a scraper must show; empty: nothing.
   std::optional<std::string> report{};            ///< The folder that a report is written into.
   std::optional<std::filesystem::path> resume{};  ///< The checkpoint that it goes on from.
   std::optional<std::filesystem::path> start_from{};  ///< The model that all nodes begin with.

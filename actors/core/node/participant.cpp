@@ -224,10 +224,10 @@ bool participant::take(const forgery& what, effects& out) {
 }
 
 local_update participant::take_update() {
-  mine_.samples = {};
   mine_.score = std::numeric_limits<double>::quiet_NaN();
   auto update = unmasked_ ? std::move(*unmasked_) : local_update{};
   unmasked_.reset();
+  update.samples = std::exchange(mine_.samples, {});
   update.parameters = std::exchange(mine_.parameters, {});
   return update;
 }

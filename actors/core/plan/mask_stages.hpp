@@ -22,6 +22,7 @@ struct local_update {
   messages::tensor base;        ///< Shape: d; the model that it started from.
   messages::tensor parameters;  ///< Shape: d.
   std::shared_ptr<const optimizers::integer_update> exact{};  ///< With shared noise.
+  messages::sample_count samples{};                           ///< Not in `exchange`.
 
   void exchange(archive& a);
 };

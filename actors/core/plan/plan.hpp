@@ -251,6 +251,8 @@ struct plan {
                                              const std::vector<messages::tensor>& by_node)>
       personal_in_round{};
   bool wide_statistics = false;  ///< In a secure sum, each running statistic has a second word.
+  /// Secure sums carry the nodes' weights, unless `host_presence::has_unweighted_sums`.
+  bool weighted_sums = false;
   optimizers::state_file_factory state_files{};
   std::shared_ptr<class split_run> split{};  ///< Null unless the members are stages of pipelines.
   /// In the plan of a single stage: its pipeline, which trains for the node.

@@ -46,7 +46,9 @@ messages::result<rule_in_force, std::string> in_force(const aggregation_options&
                        [options] { return std::move(*aggregation::make_rule(options)); },
                        [options](std::size_t n) { return aggregation::byzantine_max(options, n); },
                        {},
-                       defends};
+                       defends,
+                       nullptr,
+                       plain && options.weights.samples};
 }
 
 rule_schedule::rule_schedule(rule_in_force first) {

@@ -26,6 +26,7 @@ struct rule_in_force {
   bool defends = false;  ///< It is meant to withstand liars, whether or not it has an f.
   /// What a program has asked for during the run; null for the rules of the swarm file.
   std::shared_ptr<const aggregation_options> requested{};
+  bool is_mean_by_examples = false;  ///< The plain mean, weighted by the nodes' examples.
 
   /// How many of n nodes' claims may be false: f, or any minority for a defence without one.
   [[nodiscard]] std::size_t claims_doubted(std::size_t n) const;

@@ -59,6 +59,8 @@ class host_presence {
 
   /// Another host has shown that the run has the defaults of release 0.5.0. It is never unset.
   std::atomic<bool> has_earlier_defaults = false;
+  /// Another host has shown that its secure sums carry no weights. It is never unset.
+  std::atomic<bool> has_unweighted_sums = false;
   /// Only a test unsets it, before the run, to show that the simulator's invariants notice that.
   bool may_heal = true;
   /// The run was under way when this host joined it.

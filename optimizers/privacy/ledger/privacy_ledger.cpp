@@ -47,6 +47,23 @@ std::string over_budget_message(const privacy_ledger& ledger, const ledger_charg
 
 }  // namespace
 
+std::vector<gaussian_steps> composed_steps(std::vector<gaussian_steps> first,
+                                           const std::vector<gaussian_steps>& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return merge_steps(first);
+}
+
+std::vector<gaussian_steps> steps_beyond(std::vector<gaussian_steps> history,
+                                         const std::vector<gaussian_steps>& held) {
+  for (auto& entry : history) {
+    for (const auto& other : held) {
+      if (entry.noise != other.noise || entry.sample_rate != other.sample_rate) continue;
+      entry.steps -= std::min(entry.steps, other.steps);
+    }
+  }
+  return merge_steps(history);
+}
+
 std::string_view name_of(ledger_unit unit) {
   return unit == ledger_unit::example ? "example" : "member";
 }
@@ -58,7 +75,7 @@ messages::result<privacy_ledger, ledger_error> ledger_guard::charge(privacy_ledg
   }
   if (charge.steps.steps == 0) return ledger;
   auto entries = entries_with(ledger.entries, charge.steps);
-  if (!is_within(ledger.limit.value_or(charge.budget), entries, charge.steps)) {
+  if (!charge.is_past && !is_within(ledger.limit.value_or(charge.budget), entries, charge.steps)) {
     return messages::failure{
         ledger_error{ledger_error::kind::over_budget, over_budget_message(ledger, charge)}};
   }

@@ -33,7 +33,15 @@ struct ledger_charge {
   /// The limit on the ledger's total, earlier runs included, unless the ledger has its own.
   privacy_budget budget;
   ledger_unit unit = ledger_unit::example;
+  bool is_past = false;  ///< The steps have been taken already, so no limit refuses them.
 };
+
+/// The steps of both, with one entry for each noise and sample rate.
+[[nodiscard]] std::vector<gaussian_steps> composed_steps(std::vector<gaussian_steps> first,
+                                                         const std::vector<gaussian_steps>& second);
+/// The steps of `history` that `held` lacks.
+[[nodiscard]] std::vector<gaussian_steps> steps_beyond(std::vector<gaussian_steps> history,
+                                                       const std::vector<gaussian_steps>& held);
 
 struct ledger_error {
   enum class kind : std::uint8_t {
