@@ -171,9 +171,11 @@ result<std::vector<std::uint8_t>, no_host_data> notice_of(own_data& mine, const 
   const auto* by_names = mine.fit ? &mine.told.schema : nullptr;
   if (!mine.typed) return optimizers::table_notice(by_names, nullptr);
   const auto profile = profile_to_tell(mine.typed->told.table, counts, lies);
+  // The profile alone makes all hosts take reader 3.
+  if (by_names != nullptr && names_identifiers(*by_names, profile)) by_names = nullptr;
   auto notice = optimizers::table_notice(by_names, &profile);
   if (notice.size() <= messages::notice_max) return notice;
-  if (mine.fit) return optimizers::table_notice(by_names, nullptr);
+  if (by_names != nullptr) return optimizers::table_notice(by_names, nullptr);
   return failure{
       no_host_data{"the profile of this table exceeds 1 MiB; leave columns out with data.columns"}};
 }

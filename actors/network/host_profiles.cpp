@@ -44,6 +44,17 @@ void hide_excluded_columns(optimizers::table_profile& own, const std::string& gr
   }
 }
 
+bool names_identifiers(const optimizers::table_schema& by_names,
+                       const optimizers::table_profile& profile) {
+  return std::ranges::any_of(profile.columns, [&](const auto& column) {
+    const auto is_its_word = [prefix = column.column + '='](const std::string& input) {
+      return input.starts_with(prefix);
+    };
+    return column.is(optimizers::column_profile::identifies) &&
+           std::ranges::any_of(by_names.inputs, is_its_word);
+  });
+}
+
 messages::result<std::optional<optimizers::data_split>, schema_failure> typed_examples_of_host(
     const messages::notices& said, std::span<const std::string> authors,
     optimizers::typed_site* own, bool has_table, const dataset::csv& options, std::uint64_t seed) {

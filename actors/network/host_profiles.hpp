@@ -19,6 +19,10 @@ optimizers::table_profile profile_to_tell(optimizers::table_profile own, bool wi
 /// For a site with a disclosure policy, which may forbid even the names of the other columns.
 void hide_excluded_columns(optimizers::table_profile& own, const std::string& group);
 
+/// Whether the inputs by reader 2 name a value of a column that the profile keeps silent on.
+bool names_identifiers(const optimizers::table_schema& by_names,
+                       const optimizers::table_profile& profile);
+
 struct schema_failure {
   std::string why;
   attribution cause{run_cause::tables_differ};

@@ -199,7 +199,7 @@ inline const std::vector<other_keys> keys_not_tried{
      "data.tokenizer data.vocabulary data.colour data.inputs data.labels "
      "data.arrays data.label data.regression data.scale data.columns data.given data.separator "
      "data.decimal data.header data.encoding data.sheet data.variables data.mapping "
-     "data.derive data.shape data.where data.detect_regression"},
+     "data.derive data.shape data.where data.detect_regression data.person data.non_identifying"},
     {"tests/actors/privacy and tests/integration/privacy_test.py try them with files",
      "privacy.ledger privacy.classes privacy.columns privacy.public_test_set"},
     {"they decide how a run's files are kept; tests/integration/compliance_test.py tries them",

@@ -133,6 +133,21 @@ void add_table_split(std::vector<key>& all) {
                }));
 }
 
+void add_people(std::vector<key>& all) {
+  constexpr auto member = &swarm_options::data;
+  all.push_back(held_key(
+      {"data.person", set_by::request, hold::free, scope::training}, text(256, true),
+      "The column that says whose each row is. It is not learned from, and thresholds count its "
+      "values instead of rows. If empty, it is detected. Hosts may differ in it.",
+      member, [](auto& d) -> decltype(&d.person) { return &d.person; }));
+  all.push_back(held_key(
+      {"data.non_identifying", set_by::request, hold::free, scope::training},
+      list(text(256, false), 0, 1'000),
+      "Columns to learn from although they look as if they identified people. Hosts may differ in "
+      "it.",
+      member, [](auto& d) -> decltype(&d.non_identifying) { return &d.non_identifying; }));
+}
+
 void add_dictionary(std::vector<key>& all) {
   constexpr auto member = &swarm_options::data;
   all.push_back(held_key(
@@ -228,6 +243,7 @@ void add_data(std::vector<key>& all) {
   add_table(all);
   add_dictionary(all);
   add_table_split(all);
+  add_people(all);
 }
 
 void add_partition(std::vector<key>& all) {

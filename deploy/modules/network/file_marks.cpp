@@ -16,6 +16,10 @@ std::vector<std::string> file_marks(const swarm_options& options, std::string_vi
   auto compared = options;
   auto* table = std::get_if<dataset::csv>(&compared.data);
   if (table != nullptr && options.program.enabled()) table->columns.clear();  // a site's own units
+  if (table != nullptr) {  // each host knows its own table
+    table->person.clear();
+    table->non_identifying.clear();
+  }
   // Release 0.5.0 had this default, and so marked it, only where the file names edition 2.
   constexpr const char* waiting = "rounds.wait_for_emulation";
   if (auto& defaults = compared.defaults;

@@ -27,12 +27,42 @@ const column_profile& label_of(const site_profile& site) {
   return site.table.columns[site.table.label];
 }
 
+/// Release 0.5.0 ignores what profiles say of people, and all hosts must decide alike.
+bool all_know_people(std::span<const site_profile> sites) {
+  return std::ranges::all_of(
+      sites, [](const auto& site) { return label_of(site).is(column_profile::knows_people); });
+}
+
+/// Names the identifiers that are not obviously such.
+void note_identifiers(std::span<const column_claims> claims, const typed_schema& schema,
+                      std::vector<std::string>& remarks) {
+  constexpr std::size_t shown_max = 10;
+  std::size_t count = 0;
+  std::string names;
+  for (std::size_t i = 0; i < claims.size(); ++i) {
+    const auto& column = schema.columns[i];
+    if (column.use == column_use::input || column.use == column_use::label ||
+        claims[i].count(column_profile::identifies) == 0 || is_named_like_group(column.name))
+      continue;
+    if (++count <= shown_max) names += (count == 1 ? "'" : ", '") + column.name + "'";
+  }
+  if (count == 0) return;
+  remarks.push_back("not learned from, since it may identify people: " + names +
+                    (count > shown_max ? ", …" : "") +
+                    "; to keep a column, list it in data.non_identifying, or at a federation's "
+                    "sites in the data set's non_identifying");
+}
+
 /// Throws: std::invalid_argument, with the error of `decide_schema`.
 class schema_decision {
  public:
   schema_decision(std::span<const site_profile> sites, std::span<const column_claims> claims,
                   const starling::dataset::csv& options, std::size_t liars)
-      : sites_(sites), claims_(claims), options_(options), liars_(liars) {}
+      : sites_(sites),
+        claims_(claims),
+        options_(options),
+        liars_(liars),
+        knows_people_(all_know_people(sites)) {}
 
   typed_schema run(std::uint64_t seed) && {
     if (claims_.size() > table_columns_max)
@@ -60,6 +90,11 @@ class schema_decision {
  private:
   using trait = column_profile::trait;
   using scaling = starling::dataset::scaling;
+
+  /// Whether an honest site says so, of a trait that release 0.5.0 lacks.
+  [[nodiscard]] bool is_attested(const column_claims& column, trait one) const {
+    return knows_people_ && column.count(one) > liars_;
+  }
 
   [[nodiscard]] const column_claims& find_label() const {
     for (const auto& column : claims_) {
@@ -101,7 +136,8 @@ class schema_decision {
     } else if (out.levels.size() < 2) {
       throw std::invalid_argument(
           "'" + out.name + "', the label, needs two classes" +
-          (sites_.size() > 1 ? " that some site has in three rows or more" : "") +
+          (sites_.size() > 1 ? " that some site has in three rows or more, each of another person"
+                             : "") +
           (out.levels.empty() ? "" : ", and has only '" + out.levels.front() + "'") +
           "; data.label names another column, and data.regression: true learns numbers");
     }
@@ -147,6 +183,9 @@ class schema_decision {
     if (column.count(trait::has_values) == 0) return {out.name, out.type, column_use::empty};
     if (!is_chosen && column.count(trait::is_group) > 0 && is_named_like_group(out.name))
       return {out.name, out.type, column_use::group};
+    if (is_attested(column, trait::is_person) && sites == sites_.size())
+      return {out.name, out.type, column_use::group};
+    if (is_attested(column, trait::identifies)) return {out.name, out.type, column_use::identifier};
     out.may_be_absent = sites < sites_.size();
     const bool day_first = column.count(trait::is_day_first) > liars_;
     if (day_first != (column.count(trait::is_month_first) > liars_))
@@ -171,10 +210,11 @@ class schema_decision {
     return {out.name, out.type, column_use::constant};
   }
 
-  /// The user's, or else that with the fewest values, whose groups contain the others'.
+  /// The user's, or else that with the fewest values, whose groups contain the others'. One that
+  /// keeps each person's rows together comes first.
   void choose_group() {
     schema_column* chosen = nullptr;
-    std::uint32_t fewest = UINT32_MAX;
+    std::pair best(true, UINT32_MAX);
     for (std::size_t i = 0; i < claims_.size(); ++i) {
       auto& column = out_.columns[i];
       const bool is_candidate = column.use == column_use::group;
@@ -183,8 +223,10 @@ class schema_decision {
         if (are_same_name(column.name, options_.group)) chosen = &column;
         continue;
       }
-      if (!is_candidate || most_distinct(claims_[i]) >= fewest) continue;
-      fewest = most_distinct(claims_[i]);
+      const std::pair rank(is_attested(claims_[i], trait::divides_people),
+                           most_distinct(claims_[i]));
+      if (!is_candidate || rank >= best) continue;
+      best = rank;
       chosen = &column;
     }
     if (!options_.group.empty() && (chosen == nullptr || chosen->use == column_use::label))
@@ -210,8 +252,9 @@ class schema_decision {
         reasons += "\n  '" + column.name + "': " + describe_column(summary_of(column));
     }
     if (out_.inputs() == 0) {
-      throw std::invalid_argument("there is no column to learn from besides '" + out_.label().name +
-                                  "'; data.columns keeps what it names" + reasons);
+      throw std::invalid_argument(
+          "there is no column to learn from besides '" + out_.label().name +
+          "'; data.columns keeps what it names, and data.non_identifying an identifier" + reasons);
     }
   }
 
@@ -241,6 +284,7 @@ class schema_decision {
   std::span<const column_claims> claims_;
   const starling::dataset::csv& options_;
   std::size_t liars_;
+  bool knows_people_;
   typed_schema out_;
 };
 
@@ -283,6 +327,7 @@ messages::result<decided_schema, std::string> decide_schema(std::span<const site
     out.schema = std::make_shared<const typed_schema>(
         schema_decision(sites, claims, options, liars).run(seed));
     note_differences(claims, *out.schema, options, out.remarks, out.causes);
+    note_identifiers(claims, *out.schema, out.remarks);
     const auto& label = out.schema->label();
     if (label.type == column_type::number && !options.regression) {
       out.remarks.push_back("'" + label.name +

@@ -41,6 +41,11 @@ struct column_profile {
     is_day_first = 1U << 16U,       ///< Its dates have slashes, and show this order.
     is_month_first = 1U << 17U,
     resembles_dates = 1U << 18U,  ///< But they show no order, or have two digits for the year.
+    /// On the label: the site knows the traits below, which release 0.5.0 ignores.
+    knows_people = 1U << 19U,
+    identifies = 1U << 20U,      ///< It may identify people, so it has no levels and no moments.
+    is_person = 1U << 21U,       ///< It says whose each row is, and people have several.
+    divides_people = 1U << 22U,  ///< It `is_group`, but a person has several of its values.
   };
 
   std::string column{};

@@ -5,12 +5,14 @@
 #include <bit>
 #include <cmath>
 #include <map>
+#include <numeric>
 
 #include "optimizers/datasets/columns/cell_parser.hpp"
 #include "optimizers/datasets/columns/text_source.hpp"
 #include "optimizers/datasets/schema/schema_bytes.hpp"
 #include "optimizers/datasets/table/column_roles.hpp"
 #include "optimizers/datasets/table/spellings.hpp"
+#include "optimizers/datasets/typed/row_owners.hpp"
 
 namespace starling::optimizers {
 
@@ -73,10 +75,14 @@ struct counted_level {
   std::string text;  ///< Its commonest spelling.
   std::size_t rows = 0;
   std::size_t rows_of_text = 0;
+  std::size_t number = 0;  ///< In the order in which the levels first occur.
 };
 
 /// The commonest first. Single letters keep their case, and so does all of a chosen column.
-std::vector<counted_level> count_levels(const coded_cells& cells, bool is_chosen) {
+/// `level_of_word` gets each word's `number`, which is beyond the levels for a missing one.
+std::vector<counted_level> count_levels(const coded_cells& cells, bool is_chosen,
+                                        std::vector<std::size_t>& level_of_word) {
+  level_of_word.assign(cells.words.size(), cells.words.size());
   const bool are_truths = !is_chosen && are_booleans(cells.words);
   std::map<std::string, counted_level> by_key;
   for (std::size_t i = 0; i < cells.words.size(); ++i) {
@@ -86,9 +92,13 @@ std::vector<counted_level> count_levels(const coded_cells& cells, bool is_chosen
     auto& level = by_key[truth                           ? std::string(*truth ? "1" : "0")
                          : is_chosen || word.size() == 1 ? word
                                                          : level_key(word)];
+    if (level.rows == 0) level.number = by_key.size() - 1;
     level.rows += cells.counts[i];
-    if (std::pair(std::size_t{cells.counts[i]}, level.text) > std::pair(level.rows_of_text, word))
-      level = {word, level.rows, cells.counts[i]};
+    level_of_word[i] = level.number;
+    if (std::pair(std::size_t{cells.counts[i]}, level.text) > std::pair(level.rows_of_text, word)) {
+      level.text = word;
+      level.rows_of_text = cells.counts[i];
+    }
   }
   std::vector<counted_level> levels;
   levels.reserve(by_key.size());
@@ -102,7 +112,7 @@ class table_profiler {
   table_profiler(typed_table& table, bool is_whole)
       : table_(table),
         options_(table.options()),
-        rows_min_(std::max(told_rows_min, options_.smallest_cell)),
+        people_min_(std::max(told_rows_min, options_.smallest_cell)),
         is_whole_(is_whole) {
     auto choice = table.choice(!is_whole);
     if (!choice) throw text_fault(choice.error());
@@ -133,6 +143,7 @@ class table_profiler {
                         "a data.group other than the label",
                         quoted_cell(names[group]),
                         {run_cause::bad_setting, "data.group"}});
+    find_people();
     for (std::size_t i = 0; i < names.size(); ++i) {
       if (i == group || !choice_.columns[i].read) {
         out_.columns.push_back({names[i], column_type::category, trait::is_excluded});
@@ -142,8 +153,7 @@ class table_profiler {
     }
     if (!out_.columns[out_.label].is(trait::has_values))
       throw text_fault({0, "a label in column " + quoted_cell(names[out_.label]), "none"});
-    for (std::size_t i = 0; i < names.size(); ++i)
-      out_.columns[i].set(trait::copies_label, i != out_.label && repeats_label(i));
+    for (std::size_t i = 0; i < names.size(); ++i) relate(i);
     return std::move(out_);
   }
 
@@ -152,6 +162,74 @@ class table_profiler {
     const auto found = find_column(table_.names(), name);
     if (!found) throw text_fault(found.error());
     return *found;
+  }
+
+  [[nodiscard]] bool is_in_federation() const { return options_.smallest_cell > 0; }
+
+  [[nodiscard]] bool is_withheld(std::size_t column) const {
+    return std::ranges::binary_search(identifiers_.columns, column);
+  }
+
+  /// In a federation the label and `data.columns` are the researcher's, so they allow nothing.
+  [[nodiscard]] std::vector<std::size_t> columns_allowed_by_use() const {
+    if (is_in_federation()) return {};
+    std::vector<std::size_t> allowed{out_.label};
+    const column_index index(table_.names());
+    for (const auto& said : options_.columns) {
+      const auto position = index.find(said.name);
+      if (position && choice_.columns[*position].read) allowed.push_back(*position);
+    }
+    return allowed;
+  }
+
+  void find_people() {
+    for (const auto& name : options_.non_identifying) {
+      if (is_whole_) static_cast<void>(position_of(name));
+    }
+    identifiers_ = find_identifiers(table_, columns_allowed_by_use());
+    if (is_withheld(out_.label) && !options_.schema) {
+      throw text_fault({0,
+                        "a label that identifies nobody; if it does not, the site lists it in "
+                        "non_identifying",
+                        quoted_cell(table_.names()[out_.label]),
+                        {run_cause::bad_setting, "data.non_identifying"}});
+    }
+    if (!identifiers_.person) return;
+    const auto& column = table_.cells(*identifiers_.person).source();
+    auto persons = number_values(column, table_.rows());
+    // A device, or a study's file, with the rows of a few people is theirs to train on.
+    if (!is_in_federation() && options_.person.empty() && persons.values() < groups_min) return;
+    reject_small_cohort(column, persons.count);
+    persons_ = std::move(persons);
+    owners_ = row_owners(persons_);
+  }
+
+  void reject_small_cohort(const typed_column& person, std::size_t people_kept) const {
+    std::vector<std::uint32_t> excluded;
+    for (const auto row : table_.source().all.rows.excluded)
+      excluded.push_back(static_cast<std::uint32_t>(row));
+    if (excluded.empty() ||
+        std::min(people_kept, number_values(person, excluded).count) >= options_.smallest_cell)
+      return;
+    throw text_fault({0,
+                      "a data.where that keeps enough people, and excludes none or enough",
+                      "fewer than " + std::to_string(options_.smallest_cell),
+                      {run_cause::small_cell, "data.where"}});
+  }
+
+  /// Sets the traits that compare a column with the label and with the person.
+  void relate(std::size_t column) {
+    auto& own = out_.columns[column];
+    own.set(trait::knows_people, column == out_.label);
+    own.set(trait::copies_label, column != out_.label && repeats_label(column));
+    if (persons_.by_row.empty() || own.is(trait::is_excluded)) return;
+    own.set(trait::is_person, column == identifiers_.person && is_withheld(column) &&
+                                  (persons_.values() >= groups_min || !options_.person.empty()));
+    if (!own.is(trait::is_group)) return;
+    const auto groups = number_values(table_.cells(column).source(), table_.rows());
+    const auto people = owners_.people_by_cell(groups.by_row.size(), groups.count,
+                                               [&](std::size_t row) { return groups.by_row[row]; });
+    own.set(trait::divides_people, std::reduce(people.begin(), people.end()) > persons_.count);
   }
 
   /// The last column but for remarks, which most rows lack.
@@ -178,7 +256,8 @@ class table_profiler {
     const auto& said = choice_.columns[column];
     auto& cells = table_.cells(column);
     column_profile out{table_.names()[column], column_type::category};
-    out.set(trait::is_chosen, said.chosen);
+    out.set(trait::identifies, is_withheld(column));
+    out.set(trait::is_chosen, said.chosen && !is_withheld(column));
     const bool is_label = column == out_.label;
     const bool needs_number =
         said.type == declared_use::number || (is_label && options_.regression);
@@ -196,7 +275,7 @@ class table_profiler {
       out.set(trait::is_month_first, cells.dates().order == date_order::month_first);
       return with_numbers(column, cells.dates(), std::move(out));
     }
-    if (!is_date) reject_stray_words(column, needs_number);
+    if (!is_date && !is_withheld(column)) reject_stray_words(column, needs_number);
     out.set(trait::resembles_dates, !is_label && cells.resembles_dates());
     return with_levels(column, std::move(out));
   }
@@ -244,7 +323,7 @@ class table_profiler {
     out.set(trait::is_binary, !facts.has_fractions && facts.low >= 0 && facts.high <= 1 &&
                                   factor == 1 && numbers.unit.empty());
     if (factor == 1) out.unit = numbers.unit;
-    add_moments(facts, factor, out);
+    add_moments(numbers.values, facts, factor, out);
     if (facts.filled < rows_to_judge_min || facts.has_fractions || out.type == column_type::date)
       return out;
     const bool is_key = is_named_like_key(table_.source().names[column]);
@@ -256,13 +335,22 @@ class table_profiler {
     return out;
   }
 
-  void add_moments(const number_facts& facts, double factor, column_profile& out) const {
+  void add_moments(std::span<const double> values, const number_facts& facts, double factor,
+                   column_profile& out) const {
     using starling::dataset::scaling;
-    if (facts.filled < (is_whole_ ? 1 : rows_min_) || options_.scale == scaling::given) return;
-    const bool is_range = options_.scale == scaling::range;
+    if (out.is(trait::identifies) || options_.scale == scaling::given ||
+        !owners_.have_values(values, is_whole_ ? 1 : people_min_))
+      return;
     out.set(trait::has_moments);
-    out.centre = factor * (is_range ? facts.low : facts.mean);
-    out.width = factor * (is_range ? facts.high - facts.low : facts.deviation);
+    out.centre = factor * facts.mean;
+    out.width = factor * facts.deviation;
+    if (options_.scale != scaling::range) return;
+    // The least value and the greatest are each one person's.
+    const auto [low, high] = is_in_federation() && !is_whole_
+                                 ? owners_.mean_extremes(values, people_min_)
+                                 : std::pair(facts.low, facts.high);
+    out.centre = factor * low;
+    out.width = factor * (high - low);
   }
 
   void note_key(std::size_t column, bool is_unique, std::size_t distinct,
@@ -276,7 +364,8 @@ class table_profiler {
     const auto& cells = table_.cells(column).coded();
     const bool is_label = column == out_.label;
     const bool keeps_texts = choice_.columns[column].type == declared_use::text;
-    const auto levels = count_levels(cells, keeps_texts);
+    std::vector<std::size_t> level_of_word;
+    const auto levels = count_levels(cells, keeps_texts, level_of_word);
     std::size_t filled = 0;
     for (const auto& level : levels) filled += level.rows;
     out.distinct = static_cast<std::uint32_t>(std::min(levels.size(), distinct_told_max));
@@ -291,17 +380,42 @@ class table_profiler {
       note_key(column, levels.size() == filled, levels.size(), out);
     if (is_label) reject_many_classes(out.column, levels.size(), filled);
     const bool is_wanted = is_label || out.is(trait::is_chosen);
-    const bool is_silent = !is_wanted && (out.is(trait::hardly_repeats) || out.is(trait::is_group));
-    const auto rows_min = is_whole_ && is_wanted ? 1 : rows_min_;
+    const bool is_silent =
+        out.is(trait::identifies) ||
+        (!is_wanted && (out.is(trait::hardly_repeats) || out.is(trait::is_group)));
+    if (!is_silent) tell_levels(column, levels, level_of_word, out);
+    out.set(trait::has_others, out.levels.size() < levels.size());
+    return out;
+  }
+
+  void tell_levels(std::size_t column, const std::vector<counted_level>& levels,
+                   const std::vector<std::size_t>& level_of_word, column_profile& out) {
+    const auto& codes = table_.cells(column).coded().codes;
+    const auto level_at = [&](std::size_t row) {
+      return codes[row] == coded_cells::empty ? levels.size() : level_of_word[codes[row]];
+    };
+    const bool is_label = column == out_.label;
+    const auto people_min = is_whole_ && (is_label || out.is(trait::is_chosen)) ? 1 : people_min_;
+    const auto people = persons_.by_row.empty()
+                            ? std::vector<std::size_t>()
+                            : owners_.people_by_cell(codes.size(), levels.size(), level_at);
+    std::vector<bool> are_told(level_of_word.size() + 1);
     for (const auto& level : levels) {
-      if (is_silent || level.rows < rows_min || !can_be_told(level.text) ||
+      if ((people.empty() ? level.rows : people[level.number]) < people_min ||
+          !can_be_told(level.text) ||
           out.levels.size() == (is_label ? classes_max : levels_told_max))
         continue;
       out.levels.push_back(level.text);
+      are_told[level.number] = true;
       if (is_label) out_.class_counts.push_back(level.rows);
     }
-    out.set(trait::has_others, out.levels.size() < levels.size());
-    return out;
+    if (!is_label || out_.class_counts.empty()) return;
+    // The rows minus the counts would be a small cell, so the commonest class gets those rows.
+    const auto rest = owners_.people_by_cell(
+        codes.size(), 1, [&](std::size_t row) { return are_told[level_at(row)] ? 1U : 0U; });
+    if (rest.front() >= options_.smallest_cell) return;
+    auto& counts = out_.class_counts;
+    counts.front() += out_.rows - std::reduce(counts.begin(), counts.end());
   }
 
   void reject_many_classes(const std::string& name, std::size_t classes, std::size_t rows) const {
@@ -319,9 +433,12 @@ class table_profiler {
 
   typed_table& table_;
   const starling::dataset::csv& options_;
-  std::size_t rows_min_;
+  std::size_t people_min_;
   bool is_whole_;
   column_choice choice_;
+  table_identifiers identifiers_;
+  value_numbers persons_;  ///< Empty where each row counts as a person.
+  row_owners owners_;
   table_profile out_;
 };
 

@@ -21,6 +21,12 @@ std::optional<data_error> keys_of_typed_reader(const starling::dataset::csv& opt
                     .why = {run_cause::bad_setting, "data.reader"}};
 }
 
+/// Reader 2 must not read what reader 3 rejects for this reason.
+bool protects_people(const attribution& why) {
+  return why.cause == run_cause::small_cell ||
+         why == attribution{run_cause::bad_setting, "data.non_identifying"};
+}
+
 data_error error_of_sites(const starling::dataset::csv& options, std::string why, bool is_whole) {
   return {.file = is_whole ? options.path.string() : "",
           .expected = is_whole ? "a table to learn from" : "tables that fit together",
@@ -132,8 +138,9 @@ messages::result<site_reading, data_error> read_site(std::string name,
   auto table = read_own_table(name, options, seed, shared);
   if (!table) return messages::failure{table.error()};
   if (may_change_reader(options)) {
-    if (auto site = read_typed_site(std::move(name), options, table->bytes))
-      out.typed.emplace(*std::move(site));
+    auto site = read_typed_site(std::move(name), options, table->bytes);
+    if (!site && protects_people(site.error().why)) return messages::failure{site.error()};
+    if (site) out.typed.emplace(*std::move(site));
   }
   out.by_names = *std::move(table);
   return out;

@@ -42,7 +42,11 @@ messages::result<typed_table, data_error> typed_table::open(const starling::data
   }
   auto format = options.in_memory ? "columns in memory" : table->origin().format;
   if (table->origin().decimal == ',') format += ", decimal comma";
-  return typed_table(options, *std::move(source), std::move(format));
+  typed_table out(options, *std::move(source), std::move(format));
+  if (options.person.empty()) return out;
+  const auto person = find_column(out.names(), options.person);
+  if (!person) return messages::failure{out.error(person.error())};
+  return out;
 }
 
 typed_table::typed_table(starling::dataset::csv options, prepared_columns source,

@@ -28,7 +28,7 @@ bool is_later(const deploy::key& one) {
              "objective.command objective.variables objective.constraints objective.evaluations "
              "objective.time_limit objective.target objective.shared data.group "
              "data.validation_fraction data.detect_regression strategy.scale_batch "
-             "evaluation.validate checkpoint.interval "
+             "evaluation.validate checkpoint.interval data.person data.non_identifying "
              "strategy.scale_decay radio.shared_medium",
              one.path);
 }
