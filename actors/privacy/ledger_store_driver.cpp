@@ -13,7 +13,7 @@ namespace starling::actors {
 
 namespace {
 
-class file_ledger_store final : public ledger_store {
+class file_ledger_store : public ledger_store {
  public:
   explicit file_ledger_store(const std::filesystem::path& path) : file_(path) {}
 
@@ -52,6 +52,48 @@ class file_ledger_store final : public ledger_store {
   ledger_file file_;
 };
 
+/// The data's ledger decides on each charge under its lock, and the own one then takes over the
+/// result. Taking over is idempotent, so processes that share both count no step twice.
+class mirrored_ledger_store final : public file_ledger_store {
+ public:
+  mirrored_ledger_store(const std::filesystem::path& own, const std::filesystem::path& of_data)
+      : file_ledger_store(own), own_(own), of_data_(of_data) {}
+
+  [[nodiscard]] outcome read() const override {
+    auto own = own_.read();
+    if (!own) return own;
+    auto of_data = of_data_.read();
+    if (!of_data) return of_data;
+    if (of_data->limit && (!own->limit || of_data->limit->epsilon < own->limit->epsilon))
+      own->limit = of_data->limit;
+    // The caller rejects an own ledger of the other unit, and names it.
+    auto both = with_known_steps(*own, *of_data);
+    return both || own->unit == of_data->unit ? both : own;
+  }
+
+  outcome charge(const optimizers::ledger_charge& charge) override {
+    auto known = read();
+    if (!known) return known;
+    auto charged = guard_.charge(*known, charge);
+    if (!charged) {
+      return messages::failure{optimizers::ledger_error{
+          charged.error().cause, location() + ": " + charged.error().message}};
+    }
+    auto limited = charge;
+    limited.budget = known->limit.value_or(charge.budget);
+    auto shared = of_data_.charge(limited, *known);
+    if (shared) return own_.take_over(*shared);
+    // The data's ledger catches up once it can be written again.
+    const bool is_unwritable = shared.error().cause == optimizers::ledger_error::kind::storage;
+    return is_unwritable ? own_.charge(limited, *known) : shared;
+  }
+
+ private:
+  ledger_file own_;
+  ledger_file of_data_;
+  optimizers::ledger_guard guard_;
+};
+
 /// The last part of the data's path; "data" where the program or a client brings them.
 std::string data_file_name(const swarm_options& options, std::filesystem::path path) {
   if (const auto* arrays = std::get_if<dataset::npy>(&options.data); arrays && path.empty()) {
@@ -81,6 +123,11 @@ void memory_ledger::set_unfinished(const std::string& run, bool unfinished) {
 std::shared_ptr<ledger_store> open_ledger_store(const std::filesystem::path& path) {
   if (path.empty()) return std::make_shared<memory_ledger>();
   return std::make_shared<file_ledger_store>(path);
+}
+
+std::shared_ptr<ledger_store> open_mirrored_store(const std::filesystem::path& own,
+                                                  const std::filesystem::path& of_data) {
+  return std::make_shared<mirrored_ledger_store>(own, of_data);
 }
 
 std::filesystem::path ledger_path(const swarm_options& options,

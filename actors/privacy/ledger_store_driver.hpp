@@ -65,8 +65,14 @@ class memory_ledger final : public ledger_store {
 /// Returns the ledger in this file, or a new one in memory if the path is empty.
 [[nodiscard]] std::shared_ptr<ledger_store> open_ledger_store(const std::filesystem::path& path);
 
-/// Returns `privacy.ledger` or, where that is empty, the default: for a host a file beside its key,
-/// named after its data; for one process a file beside the checkpoint, if there is one. Seeded
+/// Returns two ledgers of the same data as one budget, under the lower of their limits. Each charge
+/// goes to both, with what either lacks. The location, marks and notes are those of `own`, which
+/// suffices while the other cannot be written.
+[[nodiscard]] std::shared_ptr<ledger_store> open_mirrored_store(
+    const std::filesystem::path& own, const std::filesystem::path& of_data);
+
+/// Returns `privacy.ledger` or, where that is empty, the run's own: for a host a file beside its
+/// key, named after its data; for one process a file beside the checkpoint, if there is one. Seeded
 /// noise has no default. `host_key` is empty in one process; `host_data` may be.
 [[nodiscard]] std::filesystem::path ledger_path(const swarm_options& options,
                                                 const std::filesystem::path& host_key,

@@ -4,6 +4,7 @@
 #include <csignal>
 #include <filesystem>
 #include <iostream>
+#include <map>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -14,6 +15,7 @@
 #include <CLI/Formatter.hpp>
 
 #include "actors/core/swarm/prepare.hpp"
+#include "actors/privacy/run_series_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
@@ -110,6 +112,7 @@ fs::path directory_of(const attack_arguments& a) {
 constexpr const char* json_file = "results.json";
 constexpr const char* tables_file = "tables.md";
 constexpr const char* page_file = "heatmap.html";
+constexpr const char* ledgers_before_folder = "ledgers-before";
 
 /// The log to go on with; or the exit status, with the reason printed.
 messages::result<cell_log, int> open_log(const attack_arguments& a, const grid& g,
@@ -141,8 +144,17 @@ std::vector<std::size_t> cells_to_run(const cell_results& results) {
 }
 
 /// Runs what is missing into `results` and the log.
-void run_missing(const attack_arguments& a, const grid& g, cell_log& log, cell_results& results) {
+void run_missing(const attack_arguments& a, const grid& g, cell_log& log, cell_results& results,
+                 const fs::path& directory) {
   const auto cells = cells_to_run(results);
+  // A grid that is continued is still judged against what was spent before its first cell.
+  const auto ledgers_before = directory / ledgers_before_folder;
+  std::error_code ignored;
+  if (a.restart) fs::remove_all(ledgers_before, ignored);
+  actors::run_series series(ledgers_before);
+  std::map<std::size_t, fs::path> ledgers;
+  for (const auto cell : cells) ledgers[cell] = series.add(g.cells[cell].options);
+  if (const auto total = series.statement(); !total.empty()) std::cerr << total << '\n';
   cell_progress progress(g, g.size() - cells.size());
   cell_run_settings settings;
   settings.jobs = a.jobs;
@@ -152,7 +164,12 @@ void run_missing(const attack_arguments& a, const grid& g, cell_log& log, cell_r
     results[result.cell] = result;
     if (!a.quiet) progress.show(result);
   };
+  settings.open_ledger = [&](std::size_t cell) {
+    const auto& ledger = ledgers.at(cell);
+    return ledger.empty() ? nullptr : actors::open_series_store(ledger, ledgers_before);
+  };
   run_cells(g, cells, settings);
+  if (cells_to_run(results).empty()) fs::remove_all(ledgers_before, ignored);
 }
 
 int tell_how_to_go_on(const cell_results& results, const fs::path& directory) {
@@ -202,11 +219,12 @@ int attack(const attack_arguments& a) {
   std::signal(SIGTERM, on_attack_interrupt);
   cell_results results = log->results();
   try {
-    run_missing(a, *g, *log, results);
+    run_missing(a, *g, *log, results, directory);
   } catch (const invalid_swarm& e) {
     if (cells_to_run(results).size() == g->size()) {
       std::error_code ignored;
       fs::remove(cell_log_path(directory), ignored);
+      fs::remove_all(directory / ledgers_before_folder, ignored);
       claimed.release();
     }
     return refuse(config_error{a.file, 0, 0, e.key(), e.what(), ""});

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <cstdlib>
 #include <filesystem>
 #include <memory>
 #include <string>
@@ -10,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/system/user_state_driver.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 
@@ -48,11 +48,8 @@ unfinished_folder::claimed claim_below(const std::filesystem::path& runs, const 
 
 /// For a working folder that cannot be written. Empty without a home.
 std::filesystem::path runs_in_home() {
-  if (const char* state = std::getenv("XDG_STATE_HOME"); state != nullptr && *state == '/')
-    return std::filesystem::path(state) / "starling/runs";
-  const char* home = std::getenv("HOME");
-  if (home == nullptr || *home != '/') return {};
-  return std::filesystem::path(home) / ".local/state/starling/runs";
+  const auto state = actors::user_state_folder();
+  return state.empty() ? state : state / "runs";
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "deploy/server/training_desk_driver.hpp"
 
+#include "actors/privacy/default_ledger_driver.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
@@ -37,6 +38,20 @@ swarm_options saving_in(swarm_options options, const std::filesystem::path& fold
   if (options.checkpoint.automatic && options.checkpoint.path.empty())
     options.checkpoint.path = folder / "checkpoint";
   return options;
+}
+
+/// Joins the ledger in the server's folder with that of the data. Throws: invalid_swarm.
+actors::plug_ins served_plug_ins(const swarm_options& options,
+                                 const std::filesystem::path& folder) {
+  actors::plug_ins own;
+  if (options.privacy.ledger != folder / "privacy.ledger") return own;
+  const auto opened =
+      actors::open_default_ledger(options, {.data = actors::identity_of_data(options, own),
+                                            .own = options.privacy.ledger,
+                                            .always_keeps_own = true});
+  if (!opened) throw invalid_swarm("privacy.ledger", opened.error());
+  own.ledger = opened->store;
+  return own;
 }
 
 /// The round of the checkpoint at this swarm's path, if the training can go on from it.
@@ -125,7 +140,8 @@ void training_desk::launch(const swarm_file& file, training_record record, bool 
   std::filesystem::create_directories(what_.folder, reported_below);
   std::unique_ptr<whole_run> all;
   try {
-    all = std::make_unique<whole_run>(options, actors::plug_ins(), std::move(wishes));
+    all = std::make_unique<whole_run>(options, served_plug_ins(options, what_.folder),
+                                      std::move(wishes));
   } catch (const invalid_swarm& e) {
     throw http_error(400, "invalid", to_string(error_at(file, e.key(), e.what())));
   }

@@ -1,12 +1,21 @@
 #include "actors/privacy/ledger/known_data_driver.hpp"
 
 #include <algorithm>
+#include <cctype>
+#include <cerrno>
 #include <nlohmann/json.hpp>
 #include <set>
+#include <span>
 
 #include <sodium/crypto_shorthash.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include "actors/system/file_lock_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
+#include "messages/security/stream/fresh_key_driver.hpp"
+#include "messages/text/hexadecimal.hpp"
+#include "messages/types/blake3.hpp"
 #include "optimizers/core/data/parquet_parts.hpp"
 #include "optimizers/core/data/query_database.hpp"
 #include "optimizers/core/data/whole_file.hpp"
@@ -26,6 +35,8 @@ struct data_fingerprint {
   std::vector<int> sketch;  ///< -1: no line fell into that bucket.
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE(data_fingerprint, path, changed, whole, sketch)
+
+  bool operator==(const data_fingerprint&) const = default;
 
   /// A third of all their lines is in both.
   [[nodiscard]] bool matches(const data_fingerprint& other) const {
@@ -74,19 +85,26 @@ std::string lines_of_data(const std::filesystem::path& data) {
   return lines;
 }
 
-void sketch_lines(std::string_view text, data_fingerprint& into) {
-  constexpr std::array<unsigned char, crypto_shorthash_KEYBYTES> key{};
-  std::vector<std::uint64_t> minima(256, UINT64_MAX);
+void visit_lines(std::string_view text, const row_visitor& visit) {
   while (!text.empty()) {
     auto line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(text.size(), line.size() + 1));
     if (line.ends_with('\r')) line.remove_suffix(1);
+    visit(line);
+  }
+}
+
+void sketch_rows(const std::function<void(const row_visitor&)>& visit_rows,
+                 data_fingerprint& into) {
+  constexpr std::array<unsigned char, crypto_shorthash_KEYBYTES> key{};
+  std::vector<std::uint64_t> minima(256, UINT64_MAX);
+  visit_rows([&](std::string_view row) {
     std::uint64_t hash = 0;
     crypto_shorthash(reinterpret_cast<unsigned char*>(&hash),
-                     reinterpret_cast<const unsigned char*>(line.data()), line.size(), key.data());
+                     reinterpret_cast<const unsigned char*>(row.data()), row.size(), key.data());
     into.whole += hash;
     minima[hash >> 56U] = std::min(minima[hash >> 56U], hash);
-  }
+  });
   for (const auto hash : minima)
     into.sketch.push_back(hash == UINT64_MAX ? -1 : static_cast<int>(hash & 255U));
 }
@@ -98,22 +116,34 @@ data_fingerprint fingerprint_beside(const std::filesystem::path& ledger) try {
   return {};
 }
 
-}  // namespace
+/// Reads the files only if they have changed since `stored` was taken. A query is always read.
+data_fingerprint fingerprint_of_files(const data_identity& data, const data_fingerprint& stored) {
+  data_fingerprint own{weakly_canonical(absolute(data.path)), 0, 0, {}};
+  std::uint64_t changed = 0;
+  for (const auto& file : data.files)
+    changed += static_cast<std::uint64_t>(last_write_time(file).time_since_epoch().count());
+  own.changed = static_cast<std::int64_t>(changed);
+  const auto is_query = [](const auto& file) { return database_of(file).has_value(); };
+  if (stored.path == own.path && stored.changed == own.changed &&
+      std::ranges::none_of(data.files, is_query))
+    return stored;
+  const auto visit_files = [&data](const row_visitor& visit) {
+    for (const auto& file : data.files) {
+      const auto database = database_of(file);
+      visit_lines(database ? *database : lines_of_data(file), visit);
+    }
+  };
+  sketch_rows(visit_files, own);
+  return own;
+}
 
-std::string recognise_data(
-    const std::filesystem::path& ledger, const std::filesystem::path& data,
-    const std::function<bool(const std::filesystem::path&)>& is_candidate) try {
-  if (!is_regular_file(data) && !is_directory(data)) return {};
-  data_fingerprint own{canonical(data), last_write_time(data).time_since_epoch().count(), 0, {}};
+using ledger_filter = std::function<bool(const std::filesystem::path&)>;
+
+/// Stores the fingerprint, and links a missing ledger. `subject` begins the sentence it returns.
+std::string link_to_same_data(const std::filesystem::path& ledger, const data_fingerprint& own,
+                              const std::string& subject, const ledger_filter& is_candidate) {
   const auto folder = absolute(ledger).parent_path();
-  const auto database = database_of(data);
-  if (database) sketch_lines(*database, own);
-  if (const auto stored = fingerprint_beside(ledger); stored.path == own.path &&
-                                                      stored.changed == own.changed &&
-                                                      (!database || stored.whole == own.whole)) {
-    own = stored;
-  } else {
-    if (!database) sketch_lines(lines_of_data(data), own);
+  if (own != fingerprint_beside(ledger)) {
     create_directories(folder);
     auto problem = pending_file(ledger.string() + ".data")
                        .replace_with(nlohmann::json(own).dump(
@@ -126,17 +156,86 @@ std::string recognise_data(
         (exists(ledger) && equivalent(other, ledger)) || (is_candidate && !is_candidate(other)) ||
         !fingerprint_beside(other).matches(own))
       continue;
-    const auto found = data.string() + (database ? " reads the database" : " has the rows") +
-                       " of the data behind " + other.string();
+    const auto found = subject + " of the data behind " + other.string();
     if (exists(ledger))
       return found + ", but another ledger: the privacy spent on these rows is that of both";
-    create_symlink(other.filename(), ledger);
+    // To the file itself, because the system follows only so many links in a row.
+    create_symlink(relative(other, folder), ledger);
     return found + ", and continues that ledger";
   }
   return {};
+}
+
+std::string recognise_files(const std::filesystem::path& ledger, data_identity data,
+                            const ledger_filter& is_candidate) try {
+  std::erase_if(data.files,
+                [](const auto& file) { return !is_regular_file(file) && !is_directory(file); });
+  if (data.files.empty()) return {};
+  const char* verb = database_of(data.files.front()) ? " reads the database" : " has the rows";
+  return link_to_same_data(ledger, fingerprint_of_files(data, fingerprint_beside(ledger)),
+                           data.path.string() + verb, is_candidate);
 } catch (const std::filesystem::filesystem_error& error) {
-  return data.string() +
+  return data.path.string() +
          " cannot be compared with the data of other ledgers: " + error.code().message();
+}
+
+std::string short_hash_of(std::string_view text) {
+  return messages::to_hex(messages::blake3(std::as_bytes(std::span(text)))).substr(0, 16);
+}
+
+std::string ledger_name_of(const std::filesystem::path& data) {
+  auto place = weakly_canonical(absolute(data));
+  if (!place.has_filename()) place = place.parent_path();
+  auto name = place.filename().string().substr(0, 64);
+  const auto is_odd = [](unsigned char c) { return c > 127 || (!std::isalnum(c) && c != '.'); };
+  std::ranges::replace_if(name, is_odd, '_');
+  return name + '-' + short_hash_of(place.string());
+}
+
+/// A ledger's name appears in messages, so it must not let anybody test a guess about the rows.
+/// Needs the folder's lock. Empty if it cannot be stored.
+std::string salt_of_names(const std::filesystem::path& folder) {
+  if (auto stored = optimizers::read_part(folder / "salt", 0, 64)) return *std::move(stored);
+  const auto salt = messages::to_hex(messages::fresh_stream_key().bytes());
+  return pending_file(folder / "salt").replace_with(salt).empty() ? salt : "";
+}
+
+}  // namespace
+
+std::string recognise_data(const std::filesystem::path& ledger, const std::filesystem::path& data,
+                           const std::function<bool(const std::filesystem::path&)>& is_candidate) {
+  return recognise_files(ledger, {.path = data, .files = {data}}, is_candidate);
+}
+
+messages::result<found_ledger, std::string> find_data_ledger(const std::filesystem::path& folder,
+                                                             const data_identity& data,
+                                                             optimizers::ledger_unit unit) try {
+  create_directories(folder.parent_path());
+  if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST)
+    return messages::failure{folder.string() + ": " + std::generic_category().message(errno)};
+  const auto lock = file_lock::take(folder / ".lock", {.waits = true, .creates_with = 0600});
+  if (!lock) return messages::failure{lock.error().text};
+  if (::access(folder.c_str(), W_OK) != 0)
+    return messages::failure{folder.string() + ": " + std::generic_category().message(errno)};
+  const bool of_members = unit == optimizers::ledger_unit::member;
+  const char* suffix = of_members ? ".members.ledger" : ".ledger";
+  const auto has_unit = [of_members](const std::filesystem::path& other) {
+    return (other.stem().extension() == ".members") == of_members;
+  };
+  if (!data.visit_rows) {
+    const auto ledger = folder / (ledger_name_of(data.path) + suffix);
+    return found_ledger{ledger, recognise_files(ledger, data, has_unit)};
+  }
+  const auto salt = salt_of_names(folder);
+  if (salt.empty()) return messages::failure{folder.string() + " cannot be written"};
+  data_fingerprint own;
+  sketch_rows(data.visit_rows, own);
+  own.path = "memory-" + short_hash_of(salt + std::to_string(own.whole));
+  const auto ledger = folder / (own.path + suffix);
+  return found_ledger{ledger,
+                      link_to_same_data(ledger, own, "the table in memory has the rows", has_unit)};
+} catch (const std::filesystem::filesystem_error& error) {
+  return messages::failure{folder.string() + ": " + error.code().message()};
 }
 
 std::string recognise_data_of_host(const std::filesystem::path& ledger,

@@ -3,6 +3,11 @@
 #include <filesystem>
 #include <functional>
 #include <string>
+#include <string_view>
+#include <vector>
+
+#include "messages/types/result.hpp"
+#include "optimizers/privacy/ledger/privacy_ledger.hpp"
 
 namespace starling::actors {
 
@@ -21,5 +26,27 @@ std::string recognise_data(
 std::string recognise_data_of_host(const std::filesystem::path& ledger,
                                    const std::filesystem::path& data,
                                    const std::filesystem::path& key);
+
+using row_visitor = std::function<void(std::string_view row)>;
+
+/// What a run's data are recognised by. With neither files nor rows, only the path counts.
+struct data_identity {
+  std::filesystem::path path{};  ///< Empty for data in memory.
+  std::vector<std::filesystem::path> files{};
+  std::function<void(const row_visitor&)> visit_rows{};  ///< Of data in memory.
+};
+
+struct found_ledger {
+  std::filesystem::path path;
+  std::string remark{};  ///< As `recognise_data` returns it.
+};
+
+/// Returns the ledger of these data in `folder`, which it creates for its owner only. The ledger is
+/// named after the data, and is recognised as by `recognise_data`. Each unit has its own.
+///
+/// Errors: a sentence, where the folder cannot be written.
+messages::result<found_ledger, std::string> find_data_ledger(const std::filesystem::path& folder,
+                                                             const data_identity& data,
+                                                             optimizers::ledger_unit unit);
 
 }  // namespace starling::actors

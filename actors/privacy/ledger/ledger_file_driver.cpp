@@ -36,7 +36,7 @@ messages::failure<ledger_error> ledger_system_error(const char* what) {
 ledger_file::outcome read_ledger_at(const std::filesystem::path& path) {
   const descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY));
   if (!file.open() && errno == ENOENT) return privacy_ledger{};
-  struct stat status {};
+  struct stat status{};
   if (!file.open() || ::fstat(file.number(), &status) != 0) {
     return ledger_system_error("cannot read the privacy ledger");
   }
@@ -109,12 +109,37 @@ ledger_file::outcome naming_ledger(const std::filesystem::path& path, ledger_fil
 
 }  // namespace
 
+ledger_file::outcome with_known_steps(privacy_ledger ledger, const privacy_ledger& known) {
+  const auto lacking = optimizers::steps_beyond(known.entries, ledger.entries);
+  if (known.entries.empty()) return ledger;
+  if (!ledger.entries.empty() && ledger.unit != known.unit) {
+    return messages::failure{ledger_error{ledger_error::kind::invalid,
+                                          "another ledger of these data counts in the other unit"}};
+  }
+  ledger.unit = known.unit;
+  ledger.entries = optimizers::composed_steps(std::move(ledger.entries), lacking);
+  if (ledger.entries.size() > optimizers::ledger_entries_max) {
+    return messages::failure{ledger_error{
+        ledger_error::kind::invalid, "with another ledger of these data, it has too many entries"}};
+  }
+  return ledger;
+}
+
 ledger_file::outcome ledger_file::read() const {
   return naming_ledger(path_, read_ledger_at(path_));
 }
 
-ledger_file::outcome ledger_file::charge(const optimizers::ledger_charge& charge) {
-  const auto add = [&](privacy_ledger ledger) { return guard_.charge(std::move(ledger), charge); };
+ledger_file::outcome ledger_file::charge(const optimizers::ledger_charge& charge,
+                                         const privacy_ledger& known) {
+  const auto add = [&](privacy_ledger ledger) {
+    auto all = with_known_steps(std::move(ledger), known);
+    return all ? guard_.charge(*std::move(all), charge) : all;
+  };
+  return naming_ledger(path_, change_ledger_at(path_, add));
+}
+
+ledger_file::outcome ledger_file::take_over(const privacy_ledger& known) {
+  const auto add = [&](privacy_ledger own) { return with_known_steps(std::move(own), known); };
   return naming_ledger(path_, change_ledger_at(path_, add));
 }
 

@@ -9,6 +9,10 @@
 
 namespace starling::actors {
 
+/// Returns `ledger` with the steps that only `known` has. Errors: they count in different units.
+messages::result<optimizers::privacy_ledger, optimizers::ledger_error> with_known_steps(
+    optimizers::privacy_ledger ledger, const optimizers::privacy_ledger& known);
+
 /// The privacy ledger of one data set, on disk.
 ///
 /// A change locks PATH.lock, reads the file again, and replaces it atomically, so any number of
@@ -26,8 +30,12 @@ class ledger_file {
   /// Records the steps and returns the new ledger, which is then on the disk. Their result may
   /// leave the host only after this has succeeded.
   ///
+  /// `known`: another record of the same data. What the file lacks of it is added first.
   /// Cost: two calls of fsync.
-  outcome charge(const optimizers::ledger_charge& charge);
+  outcome charge(const optimizers::ledger_charge& charge,
+                 const optimizers::privacy_ledger& known = {});
+  /// Adds what the file lacks of another record of the same data. No limit refuses that.
+  outcome take_over(const optimizers::privacy_ledger& known);
 
   /// Sets or removes the host's own limit.
   outcome set_limit(const std::optional<optimizers::privacy_budget>& limit);

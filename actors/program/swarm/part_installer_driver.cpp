@@ -6,6 +6,7 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/privacy/default_ledger_driver.hpp"
 #include "actors/privacy/ledger/known_data_driver.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
@@ -67,6 +68,35 @@ std::set<std::string> remarks_on_tables(const part& installed) {
   return remarks;
 }
 
+void visit_table(const optimizers::column_table& table, const actors::row_visitor& visit) {
+  std::vector<std::string> rows;
+  for (const auto& name : table.names()) {
+    const auto cells = table.texts(name);
+    if (!cells) continue;
+    rows.resize(std::max(rows.size(), cells->size()));
+    for (std::size_t i = 0; i < cells->size(); ++i) rows[i].append((*cells)[i]).push_back(',');
+  }
+  for (const auto& row : rows) visit(row);
+}
+
+/// It refers to `inputs`. `host.data` is the table that the site of a host reads.
+actors::data_identity identity_of_sites(const swarm_options& options,
+                                        const actors::program_inputs& inputs,
+                                        const actors::ledger_host& host) {
+  if (inputs.sites.empty()) {
+    return actors::identity_of_data(options, {}, host.name.empty() ? actors::ledger_host{} : host)
+        .value_or(actors::identity_of_swarm(options));
+  }
+  return {.visit_rows = [&inputs, name = host.name](const actors::row_visitor& visit) {
+    for (const auto& site : inputs.sites) {
+      if (!name.empty() && site.name != name) continue;
+      if (site.settings.table) visit_table(*site.settings.table, visit);
+      for (const auto& slot : site.settings.tables) visit_table(slot.second, visit);
+      if (site.settings.examples) actors::visit_examples(*site.settings.examples, visit);
+    }
+  }};
+}
+
 }  // namespace
 
 process_installer::process_installer(const actors::plan& run, const actors::plug_ins& own,
@@ -93,6 +123,7 @@ process_installer::process_installer(const actors::plan& run, const actors::plug
   std::set<std::filesystem::path> tables;
   for (std::uint32_t site = 0; site < sites_.size(); ++site) {
     if (!run.lives_here({site})) continue;
+    if (run.home) host_name_ = sites_[site].name;
     settings_[site].policy = policy;
     open_table(site, run.home != nullptr);
     settings_[site].resumes = run.resumed != nullptr;
@@ -273,22 +304,36 @@ messages::result<part, rejected_part> process_installer::install_part(messages::
   return *std::move(installed);
 }
 
-std::string process_installer::use_approval() {
-  // The sites of one process have different rows, so one charge covers them all.
-  if (charge_ > 0) {
-    const auto path = actors::ledger_path(options_, context_.key_file, table_path_);
-    if (options_.privacy.ledger.empty() && !context_.key_file.empty() && !path.empty()) {
-      const auto found = actors::recognise_data_of_host(path, table_path_, context_.key_file);
+std::string process_installer::charge_ledger() {
+  const auto own = actors::ledger_path(options_, context_.key_file, table_path_);
+  auto ledger = actors::open_ledger_store(own);
+  if (options_.privacy.ledger.empty()) {
+    if (!context_.key_file.empty() && !own.empty()) {
+      const auto found = actors::recognise_data_of_host(own, table_path_, context_.key_file);
       if (!found.empty()) context_.on_remark(found, {run_cause::privacy_warning});
     }
-    const auto charged =
-        actors::open_ledger_store(path)->charge({{1 / std::sqrt(charge_), 1, 1}, {1e6, 1e-5}});
-    if (!charged) return charged.error().message;
-    charge_ = 0;
-    context_.on_remark(path.empty() ? "no ledger records this release; privacy.ledger names one"
-                                    : "the release is recorded in " + path.string(),
-                       {});
+    const auto opened = actors::open_default_ledger(
+        options_, {.data = identity_of_sites(options_, inputs_, {host_name_, table_path_}),
+                   .host = host_name_,
+                   .own = own,
+                   .always_keeps_own = !context_.key_file.empty()});
+    if (!opened) return "privacy.ledger: " + opened.error();
+    if (!opened->remark.empty()) context_.on_remark(opened->remark, {});
+    ledger = opened->store;
   }
+  const auto charged = ledger->charge({{1 / std::sqrt(charge_), 1, 1}, {1e6, 1e-5}});
+  if (!charged) return charged.error().message;
+  charge_ = 0;
+  const auto path = ledger->location();
+  context_.on_remark(path.empty() ? "no ledger records this release; privacy.ledger names one"
+                                  : "the release is recorded in " + path,
+                     {});
+  return {};
+}
+
+std::string process_installer::use_approval() {
+  // The sites of one process have different rows, so one charge covers them all.
+  if (auto problem = charge_ > 0 ? charge_ledger() : ""; !problem.empty()) return problem;
   return folder_ && approval_ ? folder_->use_run(*approval_) : std::string();
 }
 

@@ -45,6 +45,7 @@ class process_installer {
 
  private:
   void read_file(bool has_centre);
+  [[nodiscard]] std::string charge_ledger();
   void open_table(std::size_t site, bool is_only_site);
   [[nodiscard]] messages::result<site_policy, rejected_part> approved_policy();
   [[nodiscard]] std::optional<rejected_part> check_swarm_fit(const part& installed,
@@ -60,6 +61,7 @@ class process_installer {
   std::optional<std::string> policy_text_;  ///< Of `program.policy`.
   double charge_ = 0;  ///< Still to be recorded: the inverse square of the noise multiplier.
   std::filesystem::path table_path_;
+  std::string host_name_;  ///< Empty unless this is the host of a site.
   program_digest hash_;
   std::string file_;
   std::filesystem::path file_path_;

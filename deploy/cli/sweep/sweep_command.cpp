@@ -12,7 +12,8 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/privacy/ledger/ledger_file_driver.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/privacy/run_series_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "actors/system/passing_folder_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
@@ -59,7 +60,7 @@ std::string folder_name(std::size_t number, std::size_t of) {
 /// The combinations, each known to make a swarm file that is right.
 messages::result<sweep, config_error> plan_sweep(const sweep_arguments& a,
                                                  const std::vector<override_value>& common,
-                                                 swarm_options& first) {
+                                                 swarm_options& first, actors::run_series& series) {
   sweep s;
   for (const auto& text : a.over) {
     auto one = parse_over(text);
@@ -87,6 +88,11 @@ messages::result<sweep, config_error> plan_sweep(const sweep_arguments& a,
     if (file->options.compliance.log_access && !a.report) {
       return messages::failure{error_at(*file, "compliance.log_access",
                                         "the audit logs would not be kept: add --report DIR")};
+    }
+    try {
+      series.add(file->options);
+    } catch (const invalid_swarm& e) {
+      return messages::failure{error_at(*file, e.key(), e.what())};
     }
     if (s.runs.empty()) first = file->options;
     const auto number = s.runs.size() + 1;
@@ -144,7 +150,8 @@ void show(const sweep& s, const sweep_run& run, std::size_t done) {
 }
 
 /// Choosing one of the models reveals something of all runs.
-std::string privacy_of_sweep(const sweep& s, const privacy_options& common) {
+std::string privacy_of_sweep(const sweep& s, const privacy_options& common,
+                             const actors::run_series& series) {
   std::vector<optimizers::gaussian_steps> all;
   std::set<std::string> units;
   for (const auto& run : s.runs) {
@@ -157,15 +164,10 @@ std::string privacy_of_sweep(const sweep& s, const privacy_options& common) {
   if (all.empty()) return {};
   if (units.size() > 1 || units.contains(""))
     return "Together the runs are NOT PRIVATE: some have no secret noise, or another unit.";
-  auto total = optimizers::merge_steps(all);
-  const bool one_ledger =
-      !common.ledger.empty() &&
-      std::ranges::none_of(s.over, [](const auto& one) { return one.key == "privacy.ledger"; });
-  if (one_ledger) {
-    if (auto ledger = actors::ledger_file(common.ledger).read()) total = std::move(ledger->entries);
-  }
-  return "Together the runs have spent epsilon " +
-         epsilon_text(optimizers::epsilon_spent(total, common.delta)) + " at delta " +
+  // Each run's history includes what its ledger held before, so their sum would repeat that.
+  auto total = series.records_all() ? series.spent_epsilon() : std::nullopt;
+  if (!total) total = optimizers::epsilon_spent(optimizers::merge_steps(all), common.delta);
+  return "Together the runs have spent epsilon " + epsilon_text(*total) + " at delta " +
          optimizers::exact_text(common.delta) + " for each " + printable(*units.begin()) + '.';
 }
 
@@ -191,7 +193,9 @@ int sweep_over(const sweep_arguments& a) {
   const auto common = collect_overrides(a.overrides);
   if (!common) return refuse(common.error());
   swarm_options first;
-  auto s = plan_sweep(a, *common, first);
+  const actors::passing_folder ledgers_before;
+  actors::run_series series(ledgers_before.path());
+  auto s = plan_sweep(a, *common, first, series);
   if (!s) return refuse(s.error());
   const auto signer = signer_of(a.key.value_or(""));
   if (!signer) return refuse("--key: " + signer.error());
@@ -202,6 +206,8 @@ int sweep_over(const sweep_arguments& a) {
   if (const auto why = claimed.claim(folder); !why.empty()) return refuse("--report: " + why);
   if (const auto why = keep_earlier_sweep(*s, folder, first); !why.empty())
     return refuse("--report: " + why);
+  if (const auto total = series.statement(); !total.empty()) std::cerr << printable(total) << '\n';
+  series.pass_to_children();
   heed_end_signals();
   work_has_begun();
   const auto cores = optimizers::usable_cores();
@@ -222,7 +228,7 @@ int sweep_over(const sweep_arguments& a) {
     if (!a.quiet) show(*s, run, done);
   };
   run_sweep(*s, settings);
-  s->privacy = privacy_of_sweep(*s, first.privacy);
+  s->privacy = privacy_of_sweep(*s, first.privacy, series);
   const bool written = !a.report || write_files(*s, settings.folder, *signer);
   std::cout << sweep_table(*s);
   if (a.report && written) std::cout << '\n' << (settings.folder / "sweep.html").string() << '\n';

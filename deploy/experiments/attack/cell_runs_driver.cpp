@@ -114,6 +114,7 @@ class crew {
     try {
       auto own = plug_ins_for(options);
       if (!own.data && !grid_.learns_from_reward()) own.data = data_.of(options);
+      if (settings_.open_ledger) own.ledger = settings_.open_ledger(cell);
       ready = actors::prepare(options, std::move(own));
     } catch (const invalid_swarm& e) {
       if (!e.key().starts_with("aggregation.")) throw;

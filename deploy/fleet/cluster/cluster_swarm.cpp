@@ -140,10 +140,14 @@ class swarm_adapter {
       return rejected("hosts.list",
                       "guests, a membership and a beacon need fixed addresses; use a fleet file");
     }
-    if (options_.privacy.enabled() && options_.privacy.ledger.empty()) {
+    // A pod loses its home folder, and each run has a new copy of its script.
+    const bool names_no_data =
+        options_.script.enabled() && options_.script.data.empty() && request_.data.empty();
+    if (options_.privacy.enabled() && options_.privacy.ledger.empty() &&
+        (request_.engine == engine_kind::kubernetes || names_no_data)) {
       warnings_.emplace_back(
-          "each run on a cluster has new keys, and so a new privacy ledger; to count earlier runs, "
-          "set privacy.ledger");
+          "each such run on a cluster has a new privacy ledger; to count earlier runs, set "
+          "privacy.ledger");
     }
     return std::nullopt;
   }

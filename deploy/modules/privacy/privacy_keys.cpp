@@ -73,8 +73,9 @@ std::vector<key> privacy_budget_keys() {
                "`member`: all data of a node, by noise that the root of a star adds.",
                [](auto& o) { return &o.privacy.unit; }),
       make_key({"privacy.ledger", set_by::file, hold::on_resume, scope::programs_too}, path(true),
-               "The file that records what all runs on these data have spent. Default: beside a "
-               "host's key file, or beside the checkpoint; without either, none.",
+               "The file that records what all runs on these data have spent. Default: the "
+               "data's ledger in `~/.local/state/starling/ledgers`, and for a host also one beside "
+               "its key file.",
                [](auto& o) { return &o.privacy.ledger; })};
 }
 

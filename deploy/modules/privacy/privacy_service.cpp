@@ -1,6 +1,7 @@
 #include "deploy/modules/privacy/privacy_service.hpp"
 
 #include "actors/core/task/learning.hpp"
+#include "actors/privacy/default_ledger_driver.hpp"
 #include "actors/privacy/ledger/known_data_driver.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "deploy/library/model_record.hpp"
@@ -77,23 +78,32 @@ void follow_renamed_data(const swarm_options& options, const run_wishes& wishes)
 
 }  // namespace
 
-void choose_ledger(const swarm_options& options, const std::optional<host_flags>& host,
-                   actors::plug_ins& own) {
+std::string choose_ledger(const swarm_options& options, const std::optional<host_flags>& host,
+                          actors::plug_ins& own) {
   if (host) check_privacy_flags(options.privacy, *host);
-  if (!options.privacy.enabled() || own.ledger) return;
-  std::filesystem::path path = host ? host->ledger : "";
-  if (path.empty()) {
-    path = host ? actors::ledger_path(options, host->key, own_data_path(options, *host))
-                : actors::ledger_path(options, {}, {});
+  if (!options.privacy.enabled() || own.ledger) return {};
+  const auto flags = host.value_or(host_flags{});
+  const std::filesystem::path named =
+      flags.ledger.empty() ? options.privacy.ledger.string() : flags.ledger;
+  if (!named.empty()) {
+    own.ledger = actors::open_ledger_store(named);
+    return {};
   }
-  own.ledger = actors::open_ledger_store(path);
+  auto opened = actors::open_default_ledger(
+      options, {.data = actors::identity_of_data(options, own, {flags.name, flags.data}),
+                .host = flags.name,
+                .own = actors::ledger_path(options, flags.key, own_data_path(options, flags)),
+                .always_keeps_own = host.has_value()});
+  if (!opened) throw invalid_swarm("privacy.ledger", opened.error());
+  own.ledger = std::move(opened->store);
+  return std::move(opened->remark);
 }
 
 void register_privacy(registry& into) {
   into.before_preparing.add(
       [](const swarm_options& options, const run_wishes& wishes, actors::plug_ins& own) {
         if (wishes.host && !own.ledger) follow_renamed_data(options, wishes);
-        choose_ledger(options, wishes.host, own);
+        wishes.tell(run_news::kind::remark, choose_ledger(options, wishes.host, own));
       });
   into.forecast_privacy = make_service<privacy_service>;
   // A model that is served during the run has spent no more than this.
