@@ -162,6 +162,18 @@ class Tables(runs.Workplace):
         self.call("report", "run")
         self.assertEqual((self.folder / "run/report.html").read_text("utf-8"), page)
 
+    def test_a_model_holds_no_names_until_the_user_allows_them(self):
+        self.write("t.csv", "name," + plain([]) + "".join(
+            f"Ann Miller{i // 8},{line}\n"
+            for i, line in enumerate(plain(patients(480, 58, 1)).splitlines()[1:])))
+        data = {"path": "t.csv", "label": "diagnosis"}
+        said = self.train(data, "--set=rounds.max=2")
+        self.assertIn("may identify people: 'name'", said)
+        self.assertEqual(self.result("run")["table"]["columns"][0]["use"], "group")
+        self.assertNotIn(b"Miller", (self.folder / "run/model.safetensors").read_bytes())
+        self.train(data | {"non_identifying": ["name"]}, "--set=rounds.max=2", report="all")
+        self.assertIn(b"Miller59", (self.folder / "all/model.safetensors").read_bytes())
+
     def test_a_regression_that_is_worse_than_the_mean_says_so(self):
         draw = random.Random(1)
         self.write("r.csv", ",".join(f"x{i}" for i in range(41)) + "\n" + "".join(

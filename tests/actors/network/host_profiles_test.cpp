@@ -80,3 +80,14 @@ TEST_CASE("a host with reader 3 that has had no say joins only a run that has ta
             .starts_with("this host reads its table with reader 3, and the run with an earlier"));
   CHECK(two_sites(no_reader, no_reader, "patient_id").reader_taken(reader_version::v3) == "3");
 }
+
+TEST_CASE("a host keeps the inputs of reader 2 to itself if they name people") {
+  using trait = optimizers::column_profile::trait;
+  optimizers::table_profile profile{.columns = {{.column = "name"}, {.column = "ward"}}};
+  profile.columns[0].set(trait::identifies);
+  optimizers::table_schema by_names;
+  by_names.inputs = {"ward=eye", "name"};
+  CHECK_FALSE(actors::names_identifiers(by_names, profile));
+  by_names.inputs.emplace_back("name=Ann Miller");
+  CHECK(actors::names_identifiers(by_names, profile));
+}

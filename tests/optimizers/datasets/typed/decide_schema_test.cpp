@@ -90,7 +90,7 @@ TEST_CASE("typed schema: a class keeps its text, and NA is none") {
 }
 
 TEST_CASE("typed schema: years stay, rare categories are pooled, and a quantity is recognised") {
-  const auto data = reading({rows_of("year,town,name,same,y", 900,
+  const auto data = reading({rows_of("year,town,note,same,y", 900,
                                      [](int i) {
                                        return std::to_string(1100 + i) + ",town" +
                                               std::to_string(i < 840 ? i % 120 : i) + "x,n" +
@@ -99,7 +99,7 @@ TEST_CASE("typed schema: years stay, rare categories are pooled, and a quantity 
                             {.detect_regression = true});
   CHECK(column_of(data, "year").use == column_use::input);
   CHECK((column_of(data, "town").levels.size() == 120 && column_of(data, "town").pools_others));
-  CHECK(column_of(data, "name").use == column_use::rare_values);
+  CHECK(column_of(data, "note").use == column_use::rare_values);
   CHECK(column_of(data, "same").use == column_use::constant);
   CHECK(data.train->classes == 0);
 }
