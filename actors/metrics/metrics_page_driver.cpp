@@ -63,17 +63,19 @@ const transports::http_route& route_of(const std::vector<transports::http_route>
 }  // namespace
 
 struct metrics_page::state {
-  explicit state(const std::string& address)
+  state(const std::string& address, const std::string& token)
       : server({.address = address,
                 .connections_max =
                     static_cast<std::size_t>(std::clamp(::sysconf(_SC_OPEN_MAX) / 4, 2L, 256L)),
                 .limits = {std::chrono::seconds(10), true, 1 << 20},
                 .prefer_ipv4 = true}) {
-    const auto handler = [this](const transports::http_request& request, const auto&) {
-      if (request.fields.contains("x-prometheus-scrape-timeout-seconds"))
-        note_scrape(*request.session);
-      return metrics_site(
-          request, [this] { return text(); }, ready, [] { return health_problem(); });
+    const auto handler = [this, token](const transports::http_request& request, const auto&) {
+      const auto began = transports::now();
+      auto response = metrics_site(
+          request, [this] { return text(); }, ready, [] { return health_problem(); }, token);
+      if (response.status != 401 && request.fields.contains("x-prometheus-scrape-timeout-seconds"))
+        note_scrape(*request.session, began);
+      return response;
     };
     transports::http_service service;
     service.routes = {{"", "", handler, transports::http_guard::access::anybody, 0, {.threads = 0}},
@@ -93,8 +95,8 @@ struct metrics_page::state {
     return status_page(status);
   }
 
-  void note_scrape(transports::http_session& session) {
-    session.on_close = [this, began = transports::now()] {
+  void note_scrape(transports::http_session& session, messages::time_point began) {
+    session.on_close = [this, began] {
       const std::scoped_lock lock(mutex);
       scrapes = {scrapes[1], began};
       scraped.notify_all();
@@ -140,11 +142,12 @@ metrics_page::metrics_page(std::unique_ptr<state> of) : state_(std::move(of)) {}
 metrics_page::~metrics_page() = default;
 
 messages::result<std::unique_ptr<metrics_page>, std::string> metrics_page::listen(
-    const std::string& host_port) {
+    const std::string& host_port, const std::string& token) {
   if (const auto problem = address_problem(host_port); !problem.empty())
     return messages::failure{"cannot serve metrics on \"" + host_port + "\": " + problem};
   try {
-    return std::unique_ptr<metrics_page>(new metrics_page(std::make_unique<state>(host_port)));
+    return std::unique_ptr<metrics_page>(
+        new metrics_page(std::make_unique<state>(host_port, token)));
   } catch (const transports::connection_error& error) {
     return messages::failure{std::string("cannot serve metrics on ") + error.what()};
   }

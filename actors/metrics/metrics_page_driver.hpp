@@ -19,12 +19,13 @@ namespace starling::actors {
 ///         quarter of the files that the process may open.
 class metrics_page {
  public:
-  /// Serves on that one address and no other; a port of 0 picks a free one.
+  /// Serves on that one address and no other; a port of 0 picks a free one. With a token,
+  /// `/metrics` needs it.
   ///
   /// Shape:  "HOST:PORT"; HOST is a name, an IPv4 address or an IPv6 address in brackets.
   /// Errors: one sentence: no HOST:PORT, host unknown, port in use, no permission.
   static messages::result<std::unique_ptr<metrics_page>, std::string> listen(
-      const std::string& host_port);
+      const std::string& host_port, const std::string& token = {});
   ~metrics_page();
 
   /// Also shows what this collects, from now on.

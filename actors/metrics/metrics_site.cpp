@@ -1,5 +1,6 @@
 #include "actors/metrics/metrics_site.hpp"
 
+#include "transports/http/guard.hpp"
 #include "transports/http/gzip.hpp"
 #include "transports/http/wire_format.hpp"
 
@@ -22,6 +23,13 @@ bool accepts_gzip(std::string_view encodings) {
   return weight == one.npos || one.find_first_of("123456789", weight) != one.npos;
 }
 
+bool has_metrics_token(const transports::http_request& request, const std::string& token) {
+  constexpr std::string_view parameter = "token=";
+  return transports::has_bearer_token(request.field("authorization"), token) ||
+         (request.query.starts_with(parameter) &&
+          transports::has_bearer_token("Bearer " + request.query.substr(parameter.size()), token));
+}
+
 }  // namespace
 
 transports::http_response status_page(int status) {
@@ -30,7 +38,8 @@ transports::http_response status_page(int status) {
 
 transports::http_response metrics_site(const transports::http_request& request,
                                        const std::function<std::string()>& metrics, bool ready,
-                                       const std::function<std::string()>& health_problem) {
+                                       const std::function<std::string()>& health_problem,
+                                       const std::string& token) {
   if (!request.has_valid_host) return status_page(400);
   if (request.method != "GET" && request.method != "HEAD") {
     auto response = request.method == "OPTIONS" ? transports::http_response{204} : status_page(405);
@@ -48,6 +57,10 @@ transports::http_response metrics_site(const transports::http_request& request,
   if (path == "/readyz") return status_page(ready ? 200 : 503);
   if (path != "/metrics")
     return {404, "404 Not Found: the metrics are at /metrics\n", plain_text_type};
+  if (!token.empty() && !has_metrics_token(request, token)) {
+    return {401, "401 Unauthorized (accepted: Authorization: Bearer TOKEN, or ?token=TOKEN)\n",
+            plain_text_type, "WWW-Authenticate: Bearer\r\n"};
+  }
   transports::http_response response{200, metrics(), "text/plain; version=0.0.4; charset=utf-8",
                                      "Vary: Accept-Encoding\r\n"};
   if (!accepts_gzip(request.field("accept-encoding"))) return response;

@@ -168,8 +168,8 @@ swarm_metrics::swarm_metrics() : swarm_metrics(std::make_unique<instruments>(nul
 swarm_metrics::~swarm_metrics() = default;
 
 messages::result<std::unique_ptr<swarm_metrics>, std::string> swarm_metrics::listen(
-    const std::string& host_port) {
-  auto page = metrics_page::listen(host_port);
+    const std::string& host_port, const std::string& token) {
+  auto page = metrics_page::listen(host_port, token);
   if (!page) return messages::failure{page.error()};
   auto parts = std::make_unique<instruments>(*std::move(page));
   return std::unique_ptr<swarm_metrics>(new swarm_metrics(std::move(parts)));

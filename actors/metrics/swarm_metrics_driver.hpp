@@ -20,7 +20,7 @@ class swarm_metrics {
  public:
   /// As `metrics_page::listen`.
   static messages::result<std::unique_ptr<swarm_metrics>, std::string> listen(
-      const std::string& host_port);
+      const std::string& host_port, const std::string& token = {});
 
   /// Without a page: only `collectable` shows them.
   swarm_metrics();

@@ -29,6 +29,7 @@ struct host_command {
     auto& wishes = run.wishes_;
     wishes.restart_if_changed = a.restart_if_changed;
     wishes.restart = a.restart;
+    wishes.metrics_token = a.metrics_token;
     const auto folder = claim_folder_of_run(a, run.options());
     if (!folder) throw invalid_swarm("--report", folder.error());
     wishes.unfinished = *folder;

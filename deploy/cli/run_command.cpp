@@ -104,7 +104,8 @@ int refuse_flag(const std::string& flag, const std::string& why) {
 }
 
 run_wishes wishes_of(const run_arguments& a) {
-  return {a.metrics, a.report, a.resume, a.start_from, a.host, &asked_to_end(), news_printer(a)};
+  return {a.metrics,    a.metrics_token, a.report,        a.resume,
+          a.start_from, a.host,          &asked_to_end(), news_printer(a)};
 }
 
 const report_input& train(const run_arguments& a, const swarm_options& options, whole_run& all,
@@ -332,6 +333,7 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
                   "Serve Prometheus metrics at this address during the run. Port 0 selects a free "
                   "port and prints it")
       ->type_name("HOST:PORT");
+  add_metrics_token_flag(command, a.metrics_token);
   command
       .add_option("--resume", a.resume,
                   "Resume from this checkpoint of the same swarm, instead of the run's own")

@@ -38,6 +38,7 @@ struct run_arguments {
   bool is_plan = false;  ///< A site has written `file` from a plan that its steward has seen.
   bool restart = false;
   bool no_report = false;
+  std::string metrics_token{};
 
   [[nodiscard]] default_set defaults() const {
     return is_plan ? default_set::stored : default_set::current;

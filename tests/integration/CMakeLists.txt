@@ -50,6 +50,8 @@ if(TARGET starling)
     keys_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: the port of the metrics answers everybody"
     metrics_test.py ${program} ${source} TIMEOUT 300)
+  starling_script_test("integration: a server's token is found by its user, and by nobody else"
+    tokens_test.py ${program} TIMEOUT 300)
   starling_script_test("integration: nobody but its owner ends a run"
     survival_test.py ${program} ${source})
   starling_script_test("integration: a restart loses no work, and what is too large is named"

@@ -37,7 +37,8 @@ NAMES = ("north", "south", "west")
 
 
 def fetch(address, path):
-    with urllib.request.urlopen(f"http://{address}{path}", timeout=30) as answer:
+    request = urllib.request.Request(f"http://{address}{path}", headers=hosts.found_token(address))
+    with urllib.request.urlopen(request, timeout=30) as answer:
         return answer.read().decode()
 
 

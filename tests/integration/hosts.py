@@ -21,6 +21,21 @@ def clean_environment():
     return {**kept, **BLAS_KERNEL, "OPENBLAS_NUM_THREADS": "1"}
 
 
+def token_files(address, environment=None):
+    """The files in which servers at that port have left their token for this user's clients."""
+    environment = environment or clean_environment()
+    state = environment.get("XDG_STATE_HOME") or f"{environment['HOME']}/.local/state"
+    machine = f"{socket.gethostname()}_{os.stat('/proc/self/ns/net').st_ino}"
+    return list(pathlib.Path(state, "starling/servers").glob(
+        f"{machine}_*_{address.rpartition(':')[2]}"))
+
+
+def found_token(address, environment=None):
+    """The header field for a server that has made its own token; none for any other."""
+    return {"Authorization": f"Bearer {file.read_text().strip()}"
+            for file in token_files(address, environment)}
+
+
 def reserve(port):
     """Whether the port is free. If so, no other test gets it while this process lives."""
     lock = socket.socket(socket.AF_UNIX)

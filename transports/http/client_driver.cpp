@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "transports/channel/now_driver.hpp"
+#include "transports/http/local_tokens_driver.hpp"
 #include "transports/http/stream_driver.hpp"
 #include "transports/http/tls_driver.hpp"
 #include "transports/http/wire_format.hpp"
@@ -22,6 +23,7 @@ struct http_client::state {
   std::string address;
   boost::asio::io_context context{1};
   std::optional<http_stream> stream;
+  std::string found_token;        ///< For this connection.
   byte_stream::error_code error;  ///< Of the last operation.
   byte_stream::callback done = [this](byte_stream::error_code result) { error = result; };
 
@@ -61,6 +63,7 @@ struct http_client::state {
                                                       : connection_error::detail::none);
       socket = std::move(stream->next_layer().socket());
     }
+    found_token = target.finds_token ? find_local_token(socket.native_handle()) : "";
     stream.emplace(std::move(socket), target.tls, limits, start);
     stream->next_layer().shake_hands_with(target.url.host, done);
     if (!complete()) fail();
@@ -111,12 +114,15 @@ http_client::http_client(std::string_view url, const std::string& authority,
     : state_(std::make_shared<state>()) {
   state_->limits = limits;
   state_->target = make_http_target(url, authority);
+  state_->target.finds_token = !state_->target.proxy;
   state_->address = state_->target.url.address();
 }
 
 http_response http_client::send(http_request request) try {
   state_->target.direct(request);
   state_->connect();
+  if (!state_->found_token.empty())
+    request.fields.emplace("authorization", "Bearer " + state_->found_token);
   auto response = state_->exchange(std::move(request));
   if (!response.keep_alive) state_->stream.reset();
   return response;

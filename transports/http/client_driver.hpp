@@ -15,7 +15,8 @@ http_target make_http_target(std::string_view url, const std::string& authority)
 std::optional<http_proxy> proxy_from_environment(const http_url& url);
 
 /// A blocking client of one server, for one thread at a time. It keeps its connection, and opens
-/// another when the server has closed that.
+/// another when the server has closed that. A request without Authorization gets the token of this
+/// user's server on loopback; see `find_local_token`.
 class http_client {
  public:
   /// See `make_http_target`.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "transports/http/local_tokens_driver.hpp"
 #include "transports/http/stream_driver.hpp"  // first: Asio needs <utility>
 
 #include <boost/asio/post.hpp>
@@ -37,6 +38,7 @@ struct http_server::state {
   options settings;
   std::shared_ptr<event_loop> io = std::make_shared<event_loop>();
   byte_stream::tcp::socket listener{io->context};
+  std::optional<published_token> published{};
   boost::asio::steady_timer accept_pause{io->context};
   http_service service{};
   http_channel_host channels{std::shared_ptr<boost::asio::io_context>(io, &io->context)};

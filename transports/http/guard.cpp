@@ -5,18 +5,14 @@
 
 namespace starling::transports {
 
-namespace {
-
 /// The scheme is case-insensitive, and one or more spaces follow it (RFC 9110, 11.1 and 11.4).
-bool has_token(const std::string& credentials, const std::string& token) {
+bool has_bearer_token(const std::string& credentials, const std::string& token) {
   constexpr std::string_view scheme = "bearer ";
   if (::strncasecmp(credentials.c_str(), scheme.data(), scheme.size()) != 0) return false;
   const auto first = credentials.find_first_not_of(' ', scheme.size());
   return first != credentials.npos && credentials.size() - first == token.size() &&
          sodium_memcmp(&credentials[first], token.data(), token.size()) == 0;
 }
-
-}  // namespace
 
 bool names_loopback(std::string_view host) {
   if (!host.ends_with(']')) host = host.substr(0, host.rfind(':'));
@@ -31,9 +27,6 @@ void http_guard::admit(const http_request& head, access needed, messages::time_p
       (!origin.empty() && origin != "http://" + host && origin != "https://" + host) ||
       (needed != access::anybody && site.ends_with("-site"));
   if (foreign) throw http_error(403, "other_origin", "pages of other origins are not served");
-  // A stranger's name may have been made to lead here (DNS rebinding).
-  if (token_.empty() && !names_loopback(host))
-    throw http_error(403, "other_host", "without a token, Host is localhost or a loopback address");
   const auto credential = credential_of(head);
   head.session->credential = credential;
   const bool known = credential != http_credential::none;
@@ -51,10 +44,9 @@ void http_guard::admit(const http_request& head, access needed, messages::time_p
 
 http_credential http_guard::credential_of(const http_request& head) const {
   const auto presented = head.field("authorization");
-  if (!token_.empty() && has_token(presented, token_)) return http_credential::token;
-  if (!worker_token_.empty() && has_token(presented, worker_token_))
-    return http_credential::worker_token;
-  return token_.empty() ? http_credential::token : http_credential::none;
+  if (has_bearer_token(presented, token_)) return http_credential::token;
+  if (has_bearer_token(presented, worker_token_)) return http_credential::worker_token;
+  return http_credential::none;
 }
 
 /// The generic cell rate algorithm, with bursts of one second's worth.

@@ -22,7 +22,7 @@ struct http_limits {
   std::size_t body_bytes_max = http_body_bytes_max;
 };
 
-/// What a request has presented. At a server without a token, every request counts as `token`.
+/// What a request has presented.
 enum class http_credential : unsigned char { none, worker_token, token };
 
 class http_channel_host;

@@ -81,13 +81,17 @@ bool http_server::state::make_room() {
 }
 
 http_server::http_server(options settings) : state_(new state{std::move(settings)}) {
-  state_->listener =
-      listen_at(state_->io->context, state_->settings.address, state_->settings.prefer_ipv4);
+  const auto& chosen = state_->settings;
+  const auto publish = [&](int socket) {
+    if (!chosen.published_token.empty()) state_->published.emplace(socket, chosen.published_token);
+  };
+  state_->listener = listen_at(state_->io->context, chosen.address, chosen.prefer_ipv4, publish);
   state_->listener.non_blocking(true);
   state_->channels.limit_to(channel_connections_possible(state_->settings));
 }
 
 http_server::~http_server() {
+  state_->published.reset();
   state_->io->stop();
   state_->pools.clear();
   state_->channels.close_all();
@@ -111,6 +115,10 @@ void http_server::serve(http_service service) {
 
 std::uint16_t http_server::port() const {
   return state_->listener.local_endpoint().port();
+}
+
+std::string http_server::token_file() const {
+  return state_->published ? state_->published->file().string() : "";
 }
 
 }  // namespace starling::transports

@@ -57,6 +57,7 @@ class http_server {
     /// A WebSocket takes one, and a polling channel two; more are answered 503. The server lowers
     /// it as far as the limit of open files requires.
     std::size_t channel_connections_max = 20'480;
+    std::string published_token{};  ///< For this user's clients to find; see `find_local_token`.
   };
   /// Listens, but accepts connections only after `serve`. Throws: connection_error.
   explicit http_server(options settings);
@@ -65,6 +66,8 @@ class http_server {
 
   void serve(http_service service);
   [[nodiscard]] std::uint16_t port() const;
+  /// The file that holds `published_token`; empty if there is none.
+  [[nodiscard]] std::string token_file() const;
 
   struct state;
 

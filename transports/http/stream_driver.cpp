@@ -46,11 +46,13 @@ byte_stream::tcp::socket open_first(asio::io_context& context, const std::string
 }  // namespace
 
 byte_stream::tcp::socket listen_at(asio::io_context& context, const std::string& address,
-                                   bool prefer_ipv4) {
-  const auto listen = [](int socket, const addrinfo& at) {
+                                   bool prefer_ipv4, const std::function<void(int)>& on_bound) {
+  const auto listen = [&on_bound](int socket, const addrinfo& at) {
     const int on = 1;
     ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-    return ::bind(socket, at.ai_addr, at.ai_addrlen) == 0 && ::listen(socket, SOMAXCONN) == 0;
+    if (::bind(socket, at.ai_addr, at.ai_addrlen) != 0) return false;
+    on_bound(socket);
+    return ::listen(socket, SOMAXCONN) == 0;
   };
   if (address.starts_with("localhost:")) prefer_ipv4 = true;
   return open_first(context, address, prefer_ipv4, prefer_ipv4 ? 1 : SIZE_MAX, listen);

@@ -7,9 +7,10 @@
 
 namespace starling::transports {
 
-/// Returns a socket that is bound to HOST:PORT and listens. Throws: connection_error.
+/// Returns a socket that is bound to HOST:PORT and listens; `on_bound` gets it in between.
+/// Throws: connection_error.
 byte_stream::tcp::socket listen_at(boost::asio::io_context& context, const std::string& address,
-                                   bool prefer_ipv4);
+                                   bool prefer_ipv4, const std::function<void(int)>& on_bound);
 /// Blocks for up to `timeout` at each address of the host. Throws: connection_error.
 byte_stream::tcp::socket connect_to(boost::asio::io_context& context, const std::string& address,
                                     messages::duration timeout);

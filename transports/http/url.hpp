@@ -42,6 +42,8 @@ struct http_target {
   http_url url;
   std::optional<http_proxy> proxy{};
   std::shared_ptr<tls_context> tls{};  ///< Null for plain HTTP.
+  /// A request without Authorization gets the token of this user's server; see `find_local_token`.
+  bool finds_token = false;
 
   /// Where the TCP connection goes.
   [[nodiscard]] const http_url& first_hop() const { return proxy ? proxy->url : url; }

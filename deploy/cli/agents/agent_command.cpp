@@ -188,7 +188,8 @@ void run_agents_demo(const std::string& address, bool once) {
   }
   std::cout.flush();
   if (once) return;
-  log_line("page at " + server.url() + "\nPress Ctrl-C to end the demo.");
+  log_line("page at " + server.url() + server.token_notice(logs_to_terminal()) +
+           "\nPress Ctrl-C to end the demo.");
   for (; !asked_to_end(); std::this_thread::sleep_for(agent_poll_interval)) server.update();
 }
 
@@ -196,7 +197,7 @@ void add_agents_demo(CLI::App& agent) {
   auto& command =
       *agent.add_subcommand("demo", "Start a coordinator and three workers that teach each other");
   const auto address = std::make_shared<std::string>(coordinator_address_default);
-  command.add_option("--listen", *address, "Loopback address of the coordinator and its live page")
+  command.add_option("--listen", *address, "Address of the coordinator and its live page")
       ->capture_default_str()
       ->type_name("HOST:PORT");
   const auto* once = command.add_flag("--once")->description("Exit as soon as the workers agree");

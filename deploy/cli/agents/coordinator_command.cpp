@@ -24,7 +24,7 @@ void run_coordinator(coordinator_flags& flags) {
   coordinator_server server(flags.page, flags.agent.options);
   const auto relay = start_gun_relay(server.agent(), flags.agent);
   log_line("page at " + server.url() + "\nbrowser agent at " + server.url() + "/agent/\nsigns as " +
-           messages::to_hex(server.agent().id().bytes()));
+           messages::to_hex(server.agent().id().bytes()) + server.token_notice(logs_to_terminal()));
   if (!transports::names_loopback(flags.page.address) && flags.page.certificate.empty())
     log_line("warning: the token and new tickets travel in the clear; see --page-certificate");
   for (; !asked_to_end(); std::this_thread::sleep_for(std::chrono::milliseconds(100)))
@@ -47,7 +47,7 @@ void add_coordinator(CLI::App& program) {
       ->type_name("HOST:PORT");
   command
       .add_option("--state", flags->state,
-                  "Folder for the coordinator's key, the agents' logs and the job queue")
+                  "Folder for the coordinator's key and token, the agents' logs and the job queue")
       ->capture_default_str()
       ->type_name("DIR");
   add_count(command, "--max-agents", flags->agent.options.agents_max,

@@ -74,7 +74,8 @@ void serve_site(const site_arguments& a) {
   site served(self, log_line_of_run);
   live_site page({a.page, token});
   page.open(site_page(self, served));
-  const auto metrics = open_metrics_page(a.metrics);
+  const auto metrics = open_metrics_page(
+      a.metrics, transports::names_loopback(a.metrics) ? "" : token_in(self, "metrics.token"));
   if (metrics) metrics->show_text([&served] { return site_metrics(served.view()); });
   log_line("page at " + page.url() + ", with the token in " + (self.folder / "token").string());
   work_has_begun();

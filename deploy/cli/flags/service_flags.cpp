@@ -1,39 +1,36 @@
 #include "deploy/cli/flags/service_flags.hpp"
 
+#include <unistd.h>
+
 #include <iostream>
 
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/library/state/token_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/text/hexadecimal.hpp"
 
 namespace starling::deploy {
 
-namespace {
-
 CLI::Option* add_token_file(CLI::App& command, const char* flag, std::string& into,
                             const char* description) {
   const auto read = [flag, &into](const std::string& path) {
-    const auto line = read_passphrase(path);
-    if (!line) throw CLI::ValidationError(flag, line.error());
-    if (line->size() < 16 ||
-        !std::ranges::all_of(*line, [](char c) { return c > ' ' && c <= '~'; })) {
-      throw CLI::ValidationError(
-          flag,
-          "a token needs at least 16 printable ASCII characters; `openssl rand -hex 24` makes one");
-    }
-    into = *line;
+    const auto token = read_token_file(path);
+    if (!token) throw CLI::ValidationError(flag, token.error());
+    into = *token;
   };
   return command.add_option_function<std::string>(flag, read, description)->type_name("FILE");
 }
 
-void add_token_flag(CLI::App& command, std::string& into) {
-  add_token_file(command, "--token-file", into,
-                 "File (mode 0600) whose first line is the access token. A token is required "
-                 "unless the server listens on a loopback address");
+void add_metrics_token_flag(CLI::App& command, std::string& into) {
+  add_token_file(command, "--metrics-token-file", into,
+                 "File (mode 0600) whose first line is a token that requests for `/metrics` at "
+                 "the address of `--metrics` must have");
 }
 
-}  // namespace
+bool logs_to_terminal() {
+  return ::isatty(STDERR_FILENO) == 1 && !logs_as_json();
+}
 
 void add_page_flags(CLI::App& command, web_options& into) {
   command
@@ -42,7 +39,9 @@ void add_page_flags(CLI::App& command, web_options& into) {
                   "port and prints it")
       ->capture_default_str()
       ->type_name("HOST:PORT");
-  add_token_flag(command, into.token);
+  add_token_file(command, "--token-file", into.token,
+                 "File (mode 0600) whose first line is the access token. Default: the server "
+                 "makes a token, which your commands on this machine find by themselves");
   command
       .add_option("--page-certificate", into.certificate,
                   "Serve the live page and the REST API over HTTPS with this certificate (PEM)")
@@ -56,12 +55,13 @@ void add_page_flags(CLI::App& command, web_options& into) {
 void add_worker_token_flag(CLI::App& command, web_options& into) {
   add_token_file(command, "--worker-token-file", into.worker_token,
                  "File (mode 0600) whose first line is a second token, which only lets workers "
-                 "fetch work and content. Workers pass it as `--token-file`")
-      ->needs("--token-file");
+                 "fetch work and content. Workers pass it as `--token-file`");
 }
 
 void add_client_flags(CLI::App& command, std::string& token, std::string& authority) {
-  add_token_flag(command, token);
+  add_token_file(command, "--token-file", token,
+                 "File (mode 0600) whose first line is the server's token. Default: the token "
+                 "that your own server on this machine has made");
   command
       .add_option(
           "--ca", authority,

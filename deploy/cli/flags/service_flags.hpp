@@ -9,6 +9,13 @@
 
 namespace starling::deploy {
 
+/// A flag that names a file; `into` gets the token in it.
+CLI::Option* add_token_file(CLI::App& command, const char* flag, std::string& into,
+                            const char* description);
+void add_metrics_token_flag(CLI::App& command, std::string& into);
+/// Whether a person reads stderr, and no log keeps it.
+bool logs_to_terminal();
+
 /// --page, and its token, TLS and rate.
 void add_page_flags(CLI::App& command, web_options& into);
 /// --worker-token-file, after `add_page_flags`.

@@ -31,6 +31,7 @@ struct cluster_flags {
   std::string memory{};
   std::vector<std::string> sbatch_options{};
   kubernetes_choices kubernetes{};
+  std::string metrics_token{};
   bool no_metrics = false;
   bool detach = false;
   bool despite_changes = false;

@@ -17,9 +17,10 @@ inline void add_metrics_flag(CLI::App& command, std::string& address) {
 }
 
 /// Null for an empty address. Throws: CLI::ValidationError.
-inline std::unique_ptr<actors::metrics_page> open_metrics_page(const std::string& address) {
+inline std::unique_ptr<actors::metrics_page> open_metrics_page(const std::string& address,
+                                                               const std::string& token = {}) {
   if (address.empty()) return nullptr;
-  auto page = actors::metrics_page::listen(address);
+  auto page = actors::metrics_page::listen(address, token);
   if (!page) throw CLI::ValidationError("--metrics", page.error());
   log_line("metrics on port " + std::to_string((*page)->port()));
   return *std::move(page);

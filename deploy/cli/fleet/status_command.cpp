@@ -13,6 +13,7 @@
 
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/fleet/cluster_commands.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/fleet/cluster/cluster_folder_driver.hpp"
@@ -25,6 +26,7 @@ namespace {
 
 struct status_arguments {
   std::vector<std::string> targets;
+  std::string token;
   bool json = false;
   std::size_t every_seconds = 0;
 };
@@ -38,7 +40,7 @@ bool names_cluster_run(const status_arguments& a) {
 /// The nodes of a fleet file, or those at the addresses.
 int status_once(const status_arguments& a, const std::optional<fleet>& f) {
   if (names_cluster_run(a)) return show_cluster_status(read_cluster_run(a.targets[0]), a.json);
-  const auto all = f ? ask_fleet(*f) : ask_addresses(a.targets);
+  const auto all = f ? ask_fleet(*f) : ask_addresses(a.targets, a.token);
   std::cout << (a.json ? status_json(all) : status_table(all)) << std::flush;
   return all_reached(all) && std::cout ? exit_success : exit_failed;
 }
@@ -81,6 +83,8 @@ void add_status(CLI::App& program, int& status) {
   command->add_option("--every", a->every_seconds, "Refresh every `N` seconds until Ctrl-C")
       ->check(whole_number(1, 86'400))
       ->type_name("N");
+  add_token_file(*command, "--metrics-token-file", a->token,
+                 "File (mode 0600) whose first line is the token of the metrics addresses");
   command->footer(
       "The exit status is 1 if any host did not respond, or on a cluster has failed or stopped.");
   command->callback([a, &status] { status = show_status(*a); });

@@ -8,6 +8,7 @@
 #include "actors/audit/manifest/manifest.hpp"
 #include "actors/jobs/format/signed_document.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
+#include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/fleet/cluster_commands.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/fleet/cluster/cluster_folder_driver.hpp"
@@ -18,6 +19,7 @@
 #include "deploy/fleet/schedulers/kubernetes_objects.hpp"
 #include "deploy/library/earlier/replaced_inputs.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/library/state/token_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
@@ -163,6 +165,7 @@ described_run describe_run(const std::string& file, const fs::path& report,
   run.resources = flags.resources;
   if (!flags.memory.empty()) run.resources.mebibytes = mebibytes_in("--memory", flags.memory);
   run.serves_metrics = !flags.no_metrics;
+  run.has_given_metrics_token = !flags.metrics_token.empty();
   run.sbatch_options = flags.sbatch_options;
   run.kubernetes = flags.kubernetes;
   run.kubernetes.storage = std::to_string(mebibytes_in("--storage", run.kubernetes.storage)) + "Mi";
@@ -237,14 +240,14 @@ bool takes_over(cluster_run& next, const cluster_run& earlier, bool despite_chan
   return true;
 }
 
-void submit_run(described_run& next, bool despite_changes) {
+void submit_run(described_run& next, const cluster_flags& flags) {
   auto& run = next.run;
   if (run.engine == engine_kind::kubernetes) pin_kubernetes_context(run.kubernetes);
   const auto earlier =
       has_cluster_run(run.folder) ? std::optional(read_cluster_run(run.folder)) : std::nullopt;
   if (!earlier && exists(run.folder) && !is_empty(run.folder))
     throw wrong_request("--report: " + run.folder.string() + " is in the way; name another folder");
-  const bool continues = earlier && takes_over(run, *earlier, despite_changes);
+  const bool continues = earlier && takes_over(run, *earlier, flags.despite_changes);
   try {
     engine_of(run)->check(next.hosts);
   } catch (const std::runtime_error& error) {
@@ -260,6 +263,8 @@ void submit_run(described_run& next, bool despite_changes) {
                        shell_quoted(kept) + " deletes that one");
   }
   write_source(run, next.hosts);
+  write_private_file(run.metrics_token_file(),
+                     (run.has_given_metrics_token ? flags.metrics_token : fresh_token()) + '\n');
   write_cluster_run(run);
   engine_of(run)->submit();
   log_line("submitted " + run.name);
@@ -319,6 +324,10 @@ void add_cluster_flags(CLI::App& command, cluster_flags& into) {
       ->type_name("OPTION");
   command.add_flag("--no-metrics", into.no_metrics,
                    "Do not let the hosts serve Prometheus metrics");
+  add_token_file(command, "--metrics-token-file", into.metrics_token,
+                 "File (mode 0600) whose first line is the token of the hosts' metrics. Default: "
+                 "a new token, which Prometheus gets with the targets")
+      ->excludes("--no-metrics");
   command.add_flag("--detach", into.detach, "Return once the run is submitted");
   command.add_flag("--continue", into.despite_changes,
                    "Go on with the unfinished run of `--report` although the code or the settings "
@@ -337,7 +346,7 @@ int up_on_cluster(const std::string& file, const fs::path& report, bool yes,
   if (!yes) return print_text(plan_of(next));
   heed_end_signals();
   work_has_begun();
-  submit_run(next, flags.despite_changes);
+  submit_run(next, flags);
   if (!flags.detach) return attach_to_run(std::move(next.run), shown);
   return print_text("To follow it and fetch its model: starling attach " +
                     shell_quoted(report.string()) + '\n');

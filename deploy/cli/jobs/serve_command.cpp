@@ -13,7 +13,7 @@
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/cli/process/own_process.hpp"
-#include "deploy/server/api/stamps_driver.hpp"
+#include "deploy/library/state/token_file_driver.hpp"
 #include "deploy/server/jobs/job_api_driver.hpp"
 #include "deploy/server/training_desk_driver.hpp"
 #include "deploy/server/worker_pool_driver.hpp"
@@ -114,17 +114,11 @@ void run_until_signal(serve_arguments& a, job_api& jobs) {
     log_line("stands by: another server runs the queue in " + a.state +
              "; --store-mb, --keep, --expire and --workers apply once this one takes over");
   }
-  bool has_warned = false;
   std::optional<actors::local_workers> own_workers;
   for (std::string problem; !asked_to_end();
        std::this_thread::sleep_for(std::chrono::milliseconds(250))) {
     try {
       jobs.update();
-      if (jobs.is_shared() && a.page.token.empty() && !std::exchange(has_warned, true)) {
-        log_line("warning: this server has no token and shares " + a.state +
-                 " with another: through it, every user of this machine has full access to the "
-                 "queue, whatever token the other server has; see --token-file");
-      }
       if (auto* service = jobs.service()) {
         if (std::exchange(is_standby, false)) log_line("has taken over the queue in " + a.state);
         if (a.own_workers > 0 && !own_workers)
@@ -146,11 +140,10 @@ void run_until_signal(serve_arguments& a, job_api& jobs) {
 int serve(serve_arguments& a) try {
   const auto overrides = collect_overrides(a.overrides);
   if (!overrides) return refuse(overrides.error());
-  if (!a.page.token.empty() && a.page.worker_token == a.page.token)
-    return refuse("--worker-token-file: the worker token must differ from the server's token");
+  a.page.state_folder = a.state;
   actors::descriptor pool_token;
-  if (!a.page.token.empty() && a.pool.workers_max > 0) {
-    if (a.page.worker_token.empty()) a.page.worker_token = fresh_id() + fresh_id();
+  if (a.pool.workers_max > 0) {
+    if (a.page.worker_token.empty()) a.page.worker_token = fresh_token();
     pool_token = token_in_memory(a.page.worker_token);
   }
   heed_end_signals();
@@ -173,7 +166,8 @@ int serve(serve_arguments& a) try {
   a.pool.command = pool_command(a, site.url(), pool_token);
   site.open({routes, [&] { return jobs.overview(); }, [&] { return jobs.metrics(); },
              [&] { jobs.check_ready(); }});
-  log_line("page at " + site.url() + "\nsigns as " + jobs.id());
+  log_line("page at " + site.url() + "\nsigns as " + jobs.id() +
+           site.token_notice(logs_to_terminal()));
   if (!transports::names_loopback(a.page.address) && a.page.certificate.empty())
     log_line("warning: token and data travel in the clear; see --page-certificate");
   run_until_signal(a, jobs);
@@ -186,9 +180,10 @@ int serve(serve_arguments& a) try {
 
 void add_queue_flags(CLI::App& command, serve_arguments& a) {
   command
-      .add_option("--state", a.state,
-                  "Folder for the job queue, the server's key, its bans and the last training "
-                  "run. Servers on the same machine can share it")
+      .add_option(
+          "--state", a.state,
+          "Folder for the job queue, the server's key and token, its bans and the last training "
+          "run. Servers on the same machine can share it")
       ->capture_default_str()
       ->type_name("DIR");
   add_count(command, "--store-mb", a.store_mb,
@@ -241,6 +236,7 @@ void add_serve(CLI::App& program, const std::vector<std::string>& tasks, int& st
       .add_option("--metrics", a->wishes.metrics,
                   "Serve Prometheus metrics at this address while a training run is in progress")
       ->type_name("HOST:PORT");
+  add_metrics_token_flag(command, a->wishes.metrics_token);
   add_queue_flags(command, *a);
   add_own_worker_flags(command, *a);
   command.callback([a, &command, &status] {

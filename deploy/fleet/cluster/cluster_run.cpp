@@ -58,6 +58,7 @@ std::string to_json(const cluster_run& run) {
   json stored{{"version", cluster_run_version},
               {"engine", engine_names[static_cast<std::size_t>(run.engine)]}};
   visit_cluster_run(run, [&](const char* key, const auto& value) { stored[key] = value; });
+  if (run.has_given_metrics_token) stored["given_metrics_token"] = true;
   return stored.dump(2) + '\n';
 }
 
@@ -76,6 +77,7 @@ messages::result<cluster_run, std::string> parse_cluster_run(std::string_view te
     if (engine == engine_names.end()) return wrong("no such engine (accepted: slurm, kubernetes)");
     run.engine = static_cast<engine_kind>(engine - engine_names.begin());
     visit_cluster_run(run, [&](const char* key, auto& value) { stored.at(key).get_to(value); });
+    run.has_given_metrics_token = stored.value("given_metrics_token", false);
   } catch (const json::exception& error) {
     return wrong(std::string("it is damaged: ") + error.what());
   }

@@ -46,10 +46,15 @@ struct cluster_run {
   std::vector<std::string> sbatch_options{};
   kubernetes_choices kubernetes{};
   bool is_delivered = false;  ///< Its model has been brought to the report's folder.
+  /// The user has chosen the token of the metrics, so the scrape targets do not contain it.
+  bool has_given_metrics_token = false;
 
   [[nodiscard]] std::filesystem::path file() const { return folder / "cluster.json"; }
   [[nodiscard]] std::filesystem::path source() const { return folder / "source"; }
   [[nodiscard]] std::filesystem::path keys() const { return folder / "keys"; }
+  [[nodiscard]] std::filesystem::path metrics_token_file() const {
+    return folder / "metrics.token";
+  }
   /// A host's working folder. From Kubernetes it is a copy.
   [[nodiscard]] std::filesystem::path host_folder(std::size_t host) const {
     return folder / "hosts" / hosts[host];

@@ -10,6 +10,7 @@
 #include "deploy/fleet/schedulers/memory_requests.hpp"
 #include "deploy/fleet/schedulers/start_files.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
+#include "deploy/library/state/token_file_driver.hpp"
 
 namespace starling::deploy {
 
@@ -54,7 +55,8 @@ class kubernetes final : public engine {
   }
 
   void submit() override {
-    const auto all = as_list(objects(provision_at(run_, pod_addresses(run_))));
+    const auto all = as_list(
+        objects(provision_at(run_, pod_addresses(run_)), stored_token(run_.metrics_token_file())));
     kubectl({"delete", "jobs,pods", selector(), "--cascade=foreground"});
     kubectl({"apply", "--server-side", "--force-conflicts", "--filename=-"}, all);
   }
@@ -122,16 +124,20 @@ class kubernetes final : public engine {
   }
   [[nodiscard]] std::string selector() const { return "--selector=" + selector_of(run_); }
 
-  [[nodiscard]] std::vector<object> objects(const fleet& hosts) const {
+  /// A plan and a check have no token yet.
+  [[nodiscard]] std::vector<object> objects(const fleet& hosts,
+                                            const std::string& metrics_token = "TOKEN") const {
     constexpr std::uint64_t mebibytes_of_python = 1024;
     const auto memory = request_memory(hosts.swarm);
     std::vector<object> all{service_of(run_)};
+    std::vector<archived_file> more;
+    if (run_.serves_metrics) more.push_back({pod_metrics_token_file, metrics_token + '\n'});
     for (std::size_t i = 0; i < run_.hosts.size(); ++i) {
       const auto& host = hosts.hosts[i];
       const auto mebibytes = std::max(memory.mebibytes.at(host.name),
                                       hosts.swarm.script.enabled() ? mebibytes_of_python : 0);
-      const auto own =
-          objects_of(host_on_kubernetes(run_, i, mebibytes, start_files(hosts, host, false)));
+      const auto own = objects_of(host_on_kubernetes(
+          run_, i, mebibytes, start_files(hosts, host, false, more), metrics_token));
       all.insert(all.end(), own.begin(), own.end());
     }
     return all;

@@ -36,7 +36,8 @@ object variable(const char* name, const std::string& value) {
 }
 
 /// What a pod on the pods' own network needs besides the plain form.
-object pod_additions(const cluster_run& run, std::size_t host, std::uint64_t mebibytes) {
+object pod_additions(const cluster_run& run, std::size_t host, std::uint64_t mebibytes,
+                     const std::string& metrics_token) {
   const auto threads = std::to_string(std::max<std::size_t>(run.resources.cpus, 1));
   object container{{"resources", resources_of(run.resources, mebibytes)}};
   container["env"] = {variable("HOME", "/tmp"), variable("USER", "starling"),
@@ -63,6 +64,8 @@ object pod_additions(const cluster_run& run, std::size_t host, std::uint64_t meb
     pod["metadata"]["annotations"].update(
         {{"prometheus.io/scrape", "true"},
          {"prometheus.io/port", std::to_string(pod_metrics_port)}});
+    if (!run.has_given_metrics_token)
+      pod["metadata"]["annotations"]["prometheus.io/param_token"] = metrics_token;
   }
   container["name"] = "starling";
   pod["spec"]["containers"].push_back(std::move(container));
@@ -158,19 +161,20 @@ object service_of(const cluster_run& run) {
 }
 
 kubernetes_host host_on_kubernetes(const cluster_run& run, std::size_t host,
-                                   std::uint64_t mebibytes, std::vector<archived_file> files) {
+                                   std::uint64_t mebibytes, std::vector<archived_file> files,
+                                   const std::string& metrics_token) {
   constexpr std::size_t label_max = 63;
   kubernetes_host made{object_name(run, host), object_name(run, host), std::move(files),
                        run.kubernetes.image,   pod_work_folder,        run.kubernetes.storage};
   made.flags = {"--listen", "0.0.0.0:" + std::to_string(pod_port)};
   if (run.serves_metrics)
-    made.flags.insert(made.flags.end(),
-                      {"--metrics", "0.0.0.0:" + std::to_string(pod_metrics_port)});
+    made.flags.insert(made.flags.end(), {"--metrics", "0.0.0.0:" + std::to_string(pod_metrics_port),
+                                         "--metrics-token-file", pod_metrics_token_file});
   made.restarts_max = cluster_restarts_max;
   made.final_statuses = {1, 2, 126, 127};
   made.labels = labels_of(run, "host");
   made.labels["starling-host"] = kubernetes_name(run.hosts[host], label_max);
-  made.pod = pod_additions(run, host, mebibytes);
+  made.pod = pod_additions(run, host, mebibytes, metrics_token);
   return made;
 }
 

@@ -12,6 +12,7 @@
 namespace starling::deploy {
 
 inline constexpr const char* pod_work_folder = "/work";
+inline constexpr const char* pod_metrics_token_file = "metrics.token";  ///< In that folder.
 
 /// Of the Job, the claim and the Secret of a host.
 std::string object_name(const cluster_run& run, std::size_t host);
@@ -20,9 +21,10 @@ std::string selector_of(const cluster_run& run);
 std::vector<std::string> pod_addresses(const cluster_run& run);
 
 kubernetes_object service_of(const cluster_run& run);
-/// `mebibytes`: what to request unless the run says.
+/// `mebibytes`: what to request unless the run says. `metrics_token`: the one among the files.
 kubernetes_host host_on_kubernetes(const cluster_run& run, std::size_t host,
-                                   std::uint64_t mebibytes, std::vector<archived_file> files);
+                                   std::uint64_t mebibytes, std::vector<archived_file> files,
+                                   const std::string& metrics_token = {});
 
 /// The pod that a Job would create, with this name.
 kubernetes_object pod_of_job(const kubernetes_object& job, const std::string& name);

@@ -19,6 +19,7 @@
 #include "deploy/fleet/cluster/cluster_folder_driver.hpp"
 #include "deploy/fleet/cluster/tool_driver.hpp"
 #include "deploy/fleet/schedulers/start_files.hpp"
+#include "deploy/library/state/token_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
@@ -205,17 +206,25 @@ class batch_step {
 
   void start_hosts() {
     const auto hosts = provision_at(run_, addresses_);
-    auto targets = record_json::array();
     for (std::size_t i = 0; i < run_.hosts.size(); ++i) {
       for (const auto& file : start_files(hosts, hosts.hosts[i], false))
         write_private_file(start_folder(run_, i) / file.name, file.content);
       create_directories(run_.host_folder(i));
-      targets.push_back({{"targets", record_json::array({metrics_[i]})},
-                         {"labels", {{"instance", run_.hosts[i]}, {"swarm", run_.name}}}});
     }
-    if (run_.serves_metrics)
-      write_private_file(scrape_targets_file(run_), targets.dump(2) + '\n', 0644);
+    if (run_.serves_metrics) write_scrape_targets();
     tell(task_order::start);
+  }
+
+  void write_scrape_targets() const {
+    const auto token = stored_token(run_.metrics_token_file());
+    auto targets = record_json::array();
+    for (std::size_t i = 0; i < run_.hosts.size(); ++i) {
+      record_json labels{{"instance", run_.hosts[i]}, {"swarm", run_.name}};
+      if (!run_.has_given_metrics_token) labels["__param_token"] = token;
+      targets.push_back({{"targets", record_json::array({metrics_[i]})}, {"labels", labels}});
+    }
+    write_private_file(scrape_targets_file(run_), targets.dump(2) + '\n',
+                       run_.has_given_metrics_token ? 0644 : 0600);
   }
 
   /// A job that was cancelled must not requeue itself.
@@ -319,7 +328,10 @@ void run_slurm_task(const cluster_run& run) {
                                  start_folder(run, host) / "start",
                                  "--listen",
                                  "0.0.0.0:" + swarm.number()};
-  if (run.serves_metrics) words.insert(words.end(), {"--metrics", "0.0.0.0:" + metrics.number()});
+  if (run.serves_metrics) {
+    words.insert(words.end(), {"--metrics", "0.0.0.0:" + metrics.number(), "--metrics-token-file",
+                               run.metrics_token_file().string()});
+  }
   const auto [status, is_stopped] =
       order == task_order::start ? supervise_host(words) : std::pair(1, true);
   std::cout << record_json{{"host", host},

@@ -30,7 +30,8 @@ for word do
   [ -z "$passes" ] || { set -- "$@" "$word"; continue; }
   case $flag=$word in
     --data=* | --resume=* | --start-from=* | --replicate=* | --ledger=* | \
-    --token-file=* | --page-certificate=* | --page-key=* | --script=*)
+    --token-file=* | --metrics-token-file=* | \
+    --page-certificate=* | --page-key=* | --script=*)
       locate "$word"; set -- "$@" "$path" ;;
     *=--data=* | *=--resume=* | *=--start-from=* | --set=data.path=* | --set=checkpoint.key=* | \
     *=--ledger=* | --set=privacy.ledger=* | *=--script=* | \

@@ -1,5 +1,6 @@
 #include "deploy/fleet/schedulers/start_files.hpp"
 
+#include <algorithm>
 #include <stdexcept>
 
 #include "deploy/fleet/guard.hpp"
@@ -9,7 +10,8 @@
 
 namespace starling::deploy {
 
-std::vector<archived_file> start_files(const fleet& f, fleet_host host, bool is_service) {
+std::vector<archived_file> start_files(const fleet& f, fleet_host host, bool is_service,
+                                       std::vector<archived_file> more) {
   std::vector<archived_file> files{{"swarm.yaml", f.swarm_text}};
   for (const auto& one : sent_files(f, host)) {
     if (one.from.empty()) continue;  // a plan has no keys yet
@@ -17,6 +19,7 @@ std::vector<archived_file> start_files(const fleet& f, fleet_host host, bool is_
     if (!content) throw std::runtime_error(content.error());
     files.push_back({one.name, *content});
   }
+  std::ranges::move(more, std::back_inserter(files));
   std::string script =
       "#!/bin/sh\n"
       "# Runs this host in the working folder, and goes on from a checkpoint that is there.\n"

@@ -35,10 +35,12 @@ answer no_answer() {
   return failure{std::string("no answer")};
 }
 
-answer ask_directly(const std::string& address) try {
+answer ask_directly(const std::string& address, const std::string& token = {}) try {
   if (address.find(':') == address.npos) return failure{address + " is not HOST:PORT"};
   transports::http_client client(address, "", {patience, true, scrape_bytes_max});
-  return scraped_body([&] { return client.send({"GET", "/metrics", {{"connection", "close"}}}); });
+  transports::http_request request{"GET", "/metrics", {{"connection", "close"}}};
+  if (!token.empty()) request.fields["authorization"] = "Bearer " + token;
+  return scraped_body([&] { return client.send(request); });
 } catch (const transports::connection_error& error) {
   using enum transports::connection_error::cause;
   if (error.why == timed_out) return no_answer();
@@ -106,10 +108,11 @@ std::vector<node_status> ask_fleet(const fleet& f) {
   return all;
 }
 
-std::vector<node_status> ask_addresses(const std::vector<std::string>& addresses) {
+std::vector<node_status> ask_addresses(const std::vector<std::string>& addresses,
+                                       const std::string& token) {
   std::vector<node_status> all;
   for (const auto& address : addresses) all.push_back({address, address});
-  ask_all(all, [&](std::size_t i) { return ask_directly(addresses[i]); });
+  ask_all(all, [&](std::size_t i) { return ask_directly(addresses[i], token); });
   return all;
 }
 

@@ -18,7 +18,7 @@ std::shared_ptr<actors::swarm_metrics> open_metrics(const std::string& swarm,
                                                     const run_wishes& wishes) {
   std::shared_ptr<actors::swarm_metrics> metrics;
   if (wishes.metrics) {
-    auto listening = actors::swarm_metrics::listen(*wishes.metrics);
+    auto listening = actors::swarm_metrics::listen(*wishes.metrics, wishes.metrics_token);
     if (!listening) throw invalid_swarm("--metrics", listening.error());
     metrics = *std::move(listening);
     if (wishes.on_news)

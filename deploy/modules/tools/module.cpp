@@ -1,6 +1,7 @@
 #include "actors/core/plan/plug_ins.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
+#include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/privacy/compliance_commands.hpp"
 #include "deploy/cli/run_command.hpp"
 #include "deploy/fleet/provision/host_faults.hpp"
@@ -30,7 +31,8 @@ struct page_and_replicas final : run_observer {
       throw invalid_swarm(flag, e.what());
     }
     wishes.on_model = [this](const messages::tensor& model) { site->has_model(model); };
-    wishes.on_news({run_news::kind::remark, "page at " + site->url()});
+    wishes.on_news({run_news::kind::remark,
+                    "page at " + site->url() + site->token_notice(logs_to_terminal())});
   }
   void begun(const swarm_options& options, const report_input& described) override {
     if (site) site->begun(options, described);

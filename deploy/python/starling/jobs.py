@@ -80,7 +80,8 @@ class JobClient:
     25
 
     url: where `starling serve` listens, with the path prefix of a proxy if there is one.
-    token, token_file: the access token, or a file whose first line it is.
+    token, token_file: the access token, or a file whose first line it is. Default: the token that
+        your own server on this machine has made.
     authority: a PEM file with the CA of an HTTPS server. Default: the system's trust store.
 
     Every `id` may be a unique prefix of a job's id. The methods raise ConnectionError if the server

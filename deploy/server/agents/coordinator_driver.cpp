@@ -95,14 +95,9 @@ std::vector<http_route> coordinator_routes(knowledge::agent& local) {
   return all;
 }
 
-/// A server without a token treats every request as if it had one, and would then admit a scout
-/// or a specialist as an ordinary worker.
-void admit_workers_by_ticket(http_route& route) {
-  route.handler = [inner = std::move(route.handler)](const http_request& request,
-                                                     const std::string& rest) {
-    request.session->credential = transports::http_credential::none;
-    return inner(request, rest);
-  };
+web_options with_state_folder(web_options page, const std::filesystem::path& folder) {
+  page.state_folder = folder;
+  return page;
 }
 
 knowledge::agent open_coordinator(const job_api& jobs, knowledge::agent_options options) {
@@ -116,7 +111,7 @@ knowledge::agent open_coordinator(const job_api& jobs, knowledge::agent_options 
 
 coordinator_server::coordinator_server(const web_options& page,
                                        const knowledge::agent_options& options)
-    : site_(page),
+    : site_(with_state_folder(page, options.folder)),
       jobs_(options.folder,
             [folder = options.folder, log = options.log](messages::identity_seeds seeds) {
               return std::make_unique<actors::job_service>(actors::job_service_options{
@@ -125,9 +120,6 @@ coordinator_server::coordinator_server(const web_options& page,
       agent_(open_coordinator(jobs_, options)) {
   update();
   auto routes = jobs_.routes();
-  for (auto& route : routes) {
-    if (route.carries_channel && page.token.empty()) admit_workers_by_ticket(route);
-  }
   std::ranges::move(coordinator_routes(agent_), std::back_inserter(routes));
   const auto overview = [this, name = options.name] {
     auto all = jobs_.overview();

@@ -19,6 +19,10 @@ class coordinator_server {
   ~coordinator_server();
 
   [[nodiscard]] const std::string& url() const { return site_.url(); }
+  /// See `web_server`.
+  [[nodiscard]] std::string token_notice(bool for_terminal) const {
+    return site_.token_notice(for_terminal);
+  }
   [[nodiscard]] knowledge::agent& agent() { return agent_; }
   /// Keeps banned authors from running jobs. Call it several times a second.
   void update();

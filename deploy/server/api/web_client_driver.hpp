@@ -7,7 +7,7 @@ namespace starling::deploy {
 /// A client of the REST API.
 class web_client {
  public:
-  /// See transports::http_client.
+  /// See transports::http_client, which finds the token of this user's server if none is given.
   web_client(const std::string& url, std::string token, const std::string& authority)
       : client_(url, authority), token_(std::move(token)) {}
 

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "deploy/library/state/token_file_driver.hpp"
 #include "deploy/server/api/web_json.hpp"
 #include "transports/channel/now_driver.hpp"
 #include "transports/http/tls_driver.hpp"
@@ -10,12 +11,26 @@ namespace starling::deploy {
 
 namespace {
 
-transports::http_server::options http_options(const web_options& options) {
+std::filesystem::path stored_token_file(const web_options& options) {
+  return std::filesystem::path(options.state_folder) / "token";
+}
+
+std::string token_to_require(const web_options& options) {
+  if (!options.token.empty()) return options.token;
+  if (!options.state_folder.empty()) return stored_token(stored_token_file(options));
+  // A host opens its page again whenever the list of hosts changes.
+  static const auto of_process = fresh_token();
+  return of_process;
+}
+
+transports::http_server::options http_options(const web_options& options,
+                                              const std::string& token) {
   const auto connections_max = std::min(2048L, ::sysconf(_SC_OPEN_MAX) / 2);
   transports::http_server::options settings{options.address,
                                             static_cast<std::size_t>(connections_max)};
   if (!options.certificate.empty() || !options.tls_key.empty())
     settings.tls = transports::https_server_context(options.certificate, options.tls_key);
+  if (options.token.empty()) settings.published_token = token;
   return settings;
 }
 
@@ -68,13 +83,26 @@ http_error as_http_error(const std::exception& error) {
 }  // namespace
 
 web_server::web_server(const web_options& options)
-    : guard_(options.token, static_cast<double>(options.requests_per_second), options.worker_token),
-      server_(http_options(options)) {
+    : token_(token_to_require(options)),
+      has_made_token_(options.token.empty()),
+      guard_(token_, static_cast<double>(options.requests_per_second), options.worker_token),
+      server_(http_options(options, token_)) {
+  if (options.worker_token == token_) {
+    throw std::runtime_error(
+        "--worker-token-file: the worker token must differ from the server's token");
+  }
   const auto& address = options.address;
-  if (options.token.empty() && !transports::names_loopback(address))
-    throw std::runtime_error(address + ": beyond loopback a token is needed (--token-file)");
   url_ = (options.certificate.empty() ? "http://" : "https://") +
          address.substr(0, address.rfind(':') + 1) + std::to_string(server_.port());
+  token_file_ =
+      options.state_folder.empty() ? server_.token_file() : stored_token_file(options).string();
+}
+
+std::string web_server::token_notice(bool for_terminal) const {
+  if (!has_made_token_) return {};
+  const std::string link = for_terminal ? "\nopen " + url_ + "/#token=" + token_ : "";
+  if (!token_file_.empty()) return link + "\nthe token is in " + token_file_;
+  return link + "\nits token could not be stored in your home folder; choose one with --token-file";
 }
 
 void web_server::serve(std::vector<http_route> routes) {

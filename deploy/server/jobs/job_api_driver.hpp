@@ -33,8 +33,6 @@ class job_api {
 
   /// Null on a standby.
   [[nodiscard]] actors::job_service* service() const { return leading_; }
-  /// Whether another server uses the directory, or has used it. For the thread of `update`.
-  [[nodiscard]] bool is_shared() const { return service() == nullptr || leader_port_; }
   /// The peer id that results are signed with.
   [[nodiscard]] const std::string& id() const { return id_; }
   /// The key behind `id`, read from the directory. Throws: std::runtime_error.

@@ -47,7 +47,15 @@ std::string openapi_text(const std::vector<http_route>& routes) {
   return as_text(all);
 }
 
-void require_scraper(const http_request& asked, const std::string& metrics_token) {
+/// Whether `/metrics` is open. An operator who gives a token may have put a proxy in front.
+bool has_open_metrics(const web_server& server) {
+  const auto& url = server.url();
+  return server.has_made_token() && transports::names_loopback(url.substr(url.rfind('/') + 1));
+}
+
+void require_scraper(const http_request& asked, const std::string& metrics_token, bool is_open) {
+  // A stranger's name may have been made to lead here (DNS rebinding).
+  if (is_open && transports::names_loopback(asked.field("host"))) return;
   if (asked.session->credential != transports::http_credential::token)
     http_guard(metrics_token, 1).admit(asked, http_guard::access::token, transports::now());
 }
@@ -119,20 +127,18 @@ void live_site::open(standing more) {
            "/metrics",
            [this, &of = *server_, process = std::make_shared<actors::process_metrics>()](
                const http_request& asked, const auto&) {
-             require_scraper(asked, more_.metrics_token);
+             require_scraper(asked, more_.metrics_token, has_open_metrics(of));
              auto answer = metrics(of);
              answer.body += process->text();
              return answer;
            },
-           more_.metrics_token.empty() ? token : anybody),
+           more_.metrics_token.empty() && !has_open_metrics(*server_) ? token : anybody),
        overview_route("/api/v1/events", events, token),
        overview_route("/api/v1/members", members, token),
        {"GET", "/api/v1/training",
         [this](const auto&...) { return json_answer(view().summary()); }},
        {"GET", "/api/v1/rounds",
-        [this](const auto&...) {
-          return json_answer({{"rounds", view().rounds()}});
-        }},
+        [this](const auto&...) { return json_answer({{"rounds", view().rounds()}}); }},
        {"GET", "/api/v1/model",
         [this](const auto&...) {
           return http_response{200, model_file(), "application/octet-stream"};

@@ -25,6 +25,10 @@ class live_site {
   void open(standing more);
   void close() { server_.reset(); }
   [[nodiscard]] const std::string& url() const { return server_->url(); }
+  /// See `web_server`.
+  [[nodiscard]] std::string token_notice(bool for_terminal) const {
+    return server_->token_notice(for_terminal);
+  }
 
   void begun(const swarm_options& options, const report_input& described);
   void closed(const round_report& round);

@@ -1,5 +1,5 @@
 // Follows the script of the report. The server draws; this puts what has changed in its place.
-/* global addTip, workspace, TextDecoderStream */
+/* global addTip, workspace, TextDecoderStream, location, history, sessionStorage */
 const byId = (id) => document.getElementById(id);
 const tones = { t: "peer", k: "adversary", b: "adversary", g: "gone", c: "connected", f: "free" };
 const scrolls = {};  // noted as they happen: asking would have the page laid out at once
@@ -27,6 +27,22 @@ function update(text) {
 function say(words) {
   byId("line").textContent = words;
   document.body.classList.toggle("stale-page", words !== "live");
+}
+
+// The server's link has the token after #. The tab keeps it for a reload; the address does not.
+function takeTokenFromLink() {
+  const linked = /^#token=([!-~]+)$/.exec(location.hash)?.[1];
+  if (linked) {
+    byId("token").value = linked;
+    history.replaceState(null, "", location.pathname + location.search);
+  }
+  try {
+    if (linked) sessionStorage.setItem("token", linked);
+    byId("token").value ||= sessionStorage.getItem("token") ?? "";
+  } catch (why) {
+    console.warn(why);  // the browser allows no storage
+  }
+  return Boolean(linked);
 }
 
 // Server-sent events, read by hand: an EventSource cannot show a token.
@@ -59,4 +75,8 @@ byId("door").addEventListener("submit", (event) => {
   event.preventDefault();
   follow();
 });
+window.addEventListener("hashchange", () => {
+  if (takeTokenFromLink() && !byId("door").hidden) follow();
+});
+takeTokenFromLink();
 follow();

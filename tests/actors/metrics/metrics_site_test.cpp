@@ -101,3 +101,20 @@ TEST_CASE("HTTP/1.1 without a Host is a bad request") {
   const http_request nameless{.method = "GET", .path = "/", .has_valid_host = false};
   CHECK(metrics_site(nameless, [] { return std::string(); }).status == 400);
 }
+
+TEST_CASE("a token guards the metrics, in the header or the query, and nothing else") {
+  const auto status = [](const std::string& target, const std::string& credentials = {}) {
+    auto bytes =
+        "GET " + target + " HTTP/1.1\r\nHost: h\r\nAuthorization: " + credentials + "\r\n\r\n";
+    return metrics_site(
+               http_request_parser(0).read_head(bytes).value(), [] { return std::string(); }, true,
+               {}, "secret")
+        .status;
+  };
+  for (const char* target : {"/metrics", "/metrics/", "/metrics?token=", "/metrics?token=secreT"})
+    CHECK(status(target) == 401);
+  for (const char* target : {"/metrics?token=secret", "/healthz", "/readyz"})
+    CHECK(status(target) == 200);
+  CHECK(status("/metrics", "Bearer secret") == 200);
+  CHECK(status("/metrics", "Bearer other") == 401);
+}

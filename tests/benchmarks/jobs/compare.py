@@ -50,7 +50,9 @@ class Server(contextlib.ExitStack):
         return process
 
     def add_workers(self, count, url=None):
-        self.workers += [self.start("worker", "--server", url or self.url) for _ in range(count)]
+        token = self.folder / "runs/serve/token"  # an older build has none
+        words = ["--server", url or self.url, *(["--token-file", token] if token.exists() else [])]
+        self.workers += [self.start("worker", *words) for _ in range(count)]
         standing.until(lambda: self.api.metric("workers") == len(self.workers), 300)
 
     def status(self, field):

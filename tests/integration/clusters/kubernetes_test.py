@@ -33,6 +33,8 @@ scrape_configs:
         regex: starling;metrics
         action: keep
       - {source_labels: [__meta_kubernetes_pod_annotation_starling_host], target_label: instance}
+      - source_labels: [__meta_kubernetes_pod_annotation_prometheus_io_param_token]
+        target_label: __param_token
 """
 
 

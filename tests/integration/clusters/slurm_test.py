@@ -90,8 +90,12 @@ class Slurm(runs.Runs, runs.Workplace):
         self.assertEqual([one["labels"]["instance"] for one in groups], list(runs.SITES))
         for one in groups:
             self.assertRegex(one["targets"][0], r"^n2:\d+$")
-            with urllib.request.urlopen(f"http://{one['targets'][0]}/metrics") as page:
+            url = f"http://{one['targets'][0]}/metrics"
+            with self.assertRaisesRegex(OSError, "401"):
+                urllib.request.urlopen(url).close()
+            with urllib.request.urlopen(f"{url}?token={one['labels']['__param_token']}") as page:
                 self.assertIn(b"starling_peer_connected", page.read())
+        self.assertEqual((self.folder / "run.targets.json").stat().st_mode & 0o777, 0o600)
 
     def test_a_script_gets_its_resources_and_no_rank_of_srun(self):
         self.write("code/train.py", RANKS)

@@ -198,8 +198,8 @@ class Credentials(standing.Standing):
         serve = "starling", "serve", "--page=127.0.0.1:0", "--worker-token-file=token"
         self.call(*serve, self.token(), status=2)
         self.assertIn("must differ", self.said)
-        self.call(*serve, status=2)
-        self.assertIn("--token-file", self.said)
+        self.call(*serve, "--state=.", status=2)
+        self.assertIn("must differ", self.said)
 
     def test_workers_that_the_server_starts_do_not_get_its_token(self):
         api = self.serve(self.token(), "--workers-max=1")
@@ -264,15 +264,16 @@ class Credentials(standing.Standing):
         api("DELETE", f"bans/{peer}")
         self.assertEqual(api("GET", "bans"), {"bans": []})
 
-    def test_a_server_without_a_token_warns_that_it_opens_a_shared_queue(self):
-        self.serve()
-        leader = self.server
-        self.serve(self.token())
-        protected = self.server
-        self.serve()
-        for server in leader, self.server:
-            self.says(server, "warning: this server has no token and shares runs/serve")
-        self.assertNotIn("no token", protected.log())
+    def test_servers_keep_and_share_the_token_of_their_folder(self):
+        first = self.serve().headers
+        stored = self.folder / "runs/serve/token"
+        self.assertEqual((stored.stat().st_mode & 0o777, first),
+                         (0o600, {"Authorization": f"Bearer {stored.read_text().strip()}"}))
+        self.server.kill()
+        self.server.wait()
+        self.assertEqual([self.serve().headers for _ in range(2)], [first] * 2)
+        self.assertEqual(self.api("GET", "jobs"), {"jobs": []})
+        self.assertNotEqual(self.serve("--state=other").headers, first)
 
     def test_a_standby_checks_its_own_credentials_and_passes_tickets_on(self):
         leader = self.serve(self.token("leader-token"))

@@ -24,7 +24,8 @@ class Http(standing.Standing):
         """Opens a connection and sends the head of a request."""
         connection = self.enterContext(
             socket.create_connection((self.api.line.host, self.api.line.port), 60))
-        connection.sendall("\r\n".join([*lines, "Host: localhost", "", ""]).encode())
+        token = (f"{name}: {value}" for name, value in self.api.headers.items())
+        connection.sendall("\r\n".join([*lines, *token, "Host: localhost", "", ""]).encode())
         return connection
 
     def response(self, connection):
@@ -81,8 +82,10 @@ class Http(standing.Standing):
 
     def test_the_host_of_an_absolute_target_is_checked(self):
         self.serve()
-        response = self.response(self.begin("GET http://other.example/api/v1/jobs HTTP/1.1"))
-        self.assertEqual(json.load(response)["error"], "other_host")
+        self.api.headers = {}
+        for host, status in ("localhost", 200), ("other.example", 401):
+            self.assertEqual(
+                self.response(self.begin(f"GET http://{host}/metrics HTTP/1.1")).status, status)
 
     def test_long_polls_take_no_threads(self):
         api = self.serve()

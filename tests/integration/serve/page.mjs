@@ -34,6 +34,7 @@ const found = await page.evaluate(async () => {
     gone: [...document.querySelectorAll('#topology g.gone')].map((one) => one.id),
   };
 });
+found.address = page.url();
 found.errors = [...errors];
 for (const [name, colorScheme, width] of [['light', 'light', 1280], ['dark', 'dark', 1280],
   ['narrow', 'light', 380]]) {
@@ -42,6 +43,10 @@ for (const [name, colorScheme, width] of [['light', 'light', 1280], ['dark', 'da
   await page.screenshot({ path: `${pictures}-${name}.png`, fullPage: true });
 }
 found.narrow_width = await page.evaluate(() => document.documentElement.scrollWidth);
+if (!token) {
+  await page.reload();  // the tab still has the token of the link
+  await page.waitForSelector('#tiles .tile');
+}
 
 // What a page of another origin gets done; the caller looks whether anything has changed.
 const stranger = createServer((_, answer) => answer.end('another'));
@@ -50,7 +55,8 @@ await page.goto(`http://127.0.0.1:${stranger.address().port}`);
 found.read_by_stranger = await page.evaluate((at) => Promise.all([
   ['members', {}], ['training', { method: 'DELETE' }],
   ['jobs', { method: 'POST', mode: 'no-cors', body: '{"task": "planted"}' }],
-].map(([path, how]) => fetch(`${at}/api/v1/${path}`, how).then((got) => got.text(), () => ''))), url);
+].map(([path, how]) => fetch(`${at}/api/v1/${path}`, how).then((got) => got.text(), () => ''))),
+new URL(url).origin);
 console.log(JSON.stringify(found));
 await browser.close();
 stranger.close();

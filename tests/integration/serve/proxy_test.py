@@ -84,7 +84,10 @@ class Proxies(standing.Standing):
         return f"http://127.0.0.1:{port}"
 
     def worker_at(self, url, *words):
-        process = self.start("starling", "worker", "--server", url, *words)
+        """A worker finds no token for the port of a proxy."""
+        has_token = any(word.startswith("--token-file") for word in words)
+        process = self.start("starling", "worker", "--server", url, *words,
+                             *([] if has_token else ["--token-file=runs/serve/token"]))
         self.says(process, "works for")
         return process
 

@@ -30,9 +30,13 @@ class Site(standing.Standing):
         (self.folder / "swarm.yaml").write_text(SWARM)
 
     def in_chromium(self, name, *token):
+        """Without a token to type, it follows the link that a server prints on a terminal."""
+        url = self.api.url
+        if not token:
+            url += "/#token=" + self.api.headers["Authorization"].removeprefix("Bearer ")
         return json.loads(self.call(
             "node", ROOT / "tests/integration/serve/page.mjs", shutil.which("chromium"),
-            self.api.url, self.npm().parent / name, *token, NODE_PATH=self.npm()))
+            url, self.npm().parent / name, *token, NODE_PATH=self.npm()))
 
     def test_the_page_shows_members_and_jobs_and_another_origin_can_do_nothing(self):
         api = self.serve("swarm.yaml")
@@ -43,6 +47,7 @@ class Site(standing.Standing):
         until(lambda: api("GET", "training")["round"] > 20)
         found = self.in_chromium("page")
         self.assertEqual((found["errors"], found["narrow_width"]), ([], 380))
+        self.assertEqual(found["address"], api.url + "/")
         self.assertEqual((found["kept_out"][-2:], found["gone"]),
                          (["member10", "member11"], ["member3"]))
         for words in "<i>digits</i>", "<b>worker</b>", "1 completed", "outvoted", "a second":
@@ -101,9 +106,6 @@ class Site(standing.Standing):
                                     "nothing is served|not by that method|'failed'", path)
 
     def test_refusals_have_a_status_and_say_why(self):
-        self.call("starling", "serve", "--page=0.0.0.0:0", status=2)
-        self.assertIn("a token is needed", self.said)
-        self.assertEqual(self.serve()("GET", "jobs", Host="other.example")["error"], "other_host")
         api = self.serve(self.token(), "--page-rate=20")
         self.assertEqual((api("GET", "/healthz"), api("GET", "/readyz")), (b"ok\n", b"ok\n"))
         self.assertEqual((api("GET", "jobs")["error"], api.status), ("no_token", 401))

@@ -57,7 +57,8 @@ def signed(kind, key, **statement):
 
 class Api:
     def __init__(self, url, **headers):
-        self.url, self.headers, self.status, self.fields, self.used = url, headers, None, {}, 0
+        self.url, self.status, self.fields, self.used = url, None, {}, 0
+        self.headers = headers or hosts.found_token(url)
         self.line = http.client.HTTPConnection(url.partition("//")[2], timeout=60)
 
     def __call__(self, method, path, body=None, **headers):
@@ -118,7 +119,8 @@ class Standing(unittest.TestCase):
 
     def serve(self, *words, at="127.0.0.1:0", command="serve", wrapper=()):
         self.server = self.start(*wrapper, "starling", command, "--page", at, *words)
-        self.api = Api(self.says(self.server, r'page at ([^\s"]+)[\n"]')[1])
+        url = self.says(self.server, r'page at ([^\s"]+)[\n"]')[1]
+        self.api = Api(url, **hosts.found_token(url, self.environment))
         return self.api
 
     def worker(self, *words, program="starling"):

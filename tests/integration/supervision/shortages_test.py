@@ -148,9 +148,10 @@ class Shortages(consortium.Consortium):
             return self.logged("server", r"page at (\S+)\n")[1]
         self.give_disk("server")
         url = serve()
+        token = "Bearer " + (self.folder / "server/state/token").read_text().strip()
         for shortage in SHORTAGES:
             with self.subTest(shortage):
-                api, accepted = standing.Api(url), []
+                api, accepted = standing.Api(url, Authorization=token), []
                 api.line.timeout = SECONDS
                 api("GET", "/healthz")
                 with self.short_of("server", shortage):
@@ -158,7 +159,7 @@ class Shortages(consortium.Consortium):
                         accepted.append(api.submit(dataset=[number] * 20_000))
                 if self.has_exited("server", shortage):
                     url = serve()
-                api = standing.Api(url)
+                api = standing.Api(url, Authorization=token)
                 until(lambda: api("GET", "/readyz") == b"ok\n")
                 for job in accepted:
                     api.result(job)

@@ -138,6 +138,21 @@ def test_an_invalid_job_is_rejected(jobs, settings, message):
     assert not jobs.list()
 
 
+def test_a_client_finds_the_token_that_its_users_server_has_made(tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "home"))
+    with subprocess.Popen([os.environ["STARLING_PROGRAM"], "serve", "--page=127.0.0.1:0"],
+                          cwd=tmp_path, stderr=subprocess.PIPE, text=True) as server:
+        try:
+            url = next(found[1] for line in server.stderr
+                       if (found := re.search(r"page at (\S+)", line)))
+            assert starling.JobClient(url).list() == []
+            monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "stranger"))
+            with pytest.raises(RuntimeError, match="token"):
+                starling.JobClient(url).list()
+        finally:
+            server.kill()
+
+
 def test_a_wrong_token_is_not_taken_for_a_server_that_is_down(processes):
     with pytest.raises(RuntimeError, match="token"):
         starling.JobClient(processes.url, token="another-token-for-it").list()

@@ -63,3 +63,13 @@ TEST_CASE("the worker token opens only the routes of workers, and a handler sees
   CHECK(admit("", anybody).empty());
   CHECK(session.credential == http_credential::none);
 }
+
+TEST_CASE("a guard without a token admits nobody") {
+  http_guard guard("", 100);
+  http_session session{"here"};
+  for (const char* shown : {"", "Bearer", "Bearer ", "Bearer x"}) {
+    const http_request head{"GET", "/", {{"host", "localhost"}, {"authorization", shown}},
+                            "",    "",  &session};
+    CHECK_THROWS_AS(guard.admit(head, http_guard::access::token, {}), http_error);
+  }
+}

@@ -1,10 +1,13 @@
 #include "transports/http/async/client_driver.hpp"
 
+#include <algorithm>
+
 #include <poll.h>
 
 #include <boost/asio/post.hpp>
 
 #include "transports/channel/now_driver.hpp"
+#include "transports/http/local_tokens_driver.hpp"
 
 namespace starling::transports {
 
@@ -29,6 +32,12 @@ void async_http_client::send(http_request request, response_callback done) {
     if (!error.empty()) return done(messages::failure{error});
     exchange(std::move(request), std::move(done));
   });
+}
+
+std::map<std::string, std::string> async_http_client::with_found_token(
+    std::map<std::string, std::string> fields) const {
+  if (!found_token_.empty()) fields.emplace("authorization", "Bearer " + found_token_);
+  return fields;
 }
 
 void async_http_client::cancel() {
@@ -65,6 +74,10 @@ void async_http_client::open(bool tunnel, connect_callback done) {
       hop.host, std::to_string(hop.port), tcp::resolver::flags(),
       [self = shared_from_this()](error_code error, const tcp::resolver::results_type& found) {
         for (const auto& one : found) self->addresses_.push_back(one.endpoint());
+        // As a server does, which then has this address.
+        if (self->target_.first_hop().host == "localhost")
+          std::ranges::stable_partition(self->addresses_,
+                                        [](const auto& one) { return one.address().is_v4(); });
         self->try_next_address(error.message());
       });
 }
@@ -109,6 +122,7 @@ void async_http_client::open_tunnel() {
 }
 
 void async_http_client::start_tls() {
+  if (target_.finds_token) found_token_ = find_local_token(socket_.native_handle());
   stream_.emplace(std::move(socket_), target_.tls, limits_, now());
   stream_->allow(connect_max_);
   stream_->next_layer().shake_hands_with(target_.url.host, [self = shared_from_this()](
@@ -125,6 +139,7 @@ void async_http_client::finish_opening(const std::string& error) {
 void async_http_client::exchange(http_request request, response_callback done) {
   on_response_ = std::move(done);
   parser_.emplace(limits_.body_bytes_max, request.method == "CONNECT");
+  request.fields = with_found_token(std::move(request.fields));
   auto head = serialize_head(request);
   stream_->write(std::move(head), std::move(request.body),
                  [self = shared_from_this()](error_code error) {

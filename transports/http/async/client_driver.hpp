@@ -28,6 +28,9 @@ class async_http_client : public std::enable_shared_from_this<async_http_client>
   void send(http_request request, response_callback done);
   /// The open connection.
   http_stream& stream() { return *stream_; }
+  /// Returns the fields with the token that was found for the open connection, if any was.
+  [[nodiscard]] std::map<std::string, std::string> with_found_token(
+      std::map<std::string, std::string> fields) const;
   /// Ends the operation in progress without calling back.
   void cancel();
 
@@ -55,6 +58,7 @@ class async_http_client : public std::enable_shared_from_this<async_http_client>
   std::deque<tcp::endpoint> addresses_;  ///< Not yet tried.
   std::optional<http_stream> stream_;
   std::optional<http_response_parser> parser_;
+  std::string found_token_;
   connect_callback on_open_;
   response_callback on_response_;
   bool tunnel_ = false;

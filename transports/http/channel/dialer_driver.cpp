@@ -70,7 +70,8 @@ class dial_attempt : public std::enable_shared_from_this<dial_attempt> {
     const auto& url = dialer_->target.url;
     const auto self = shared_from_this();
     modules().request_upgrade(
-        client_->stream().release(), {url.address(), url.prefix + options().path, options().fields},
+        client_->stream().release(),
+        {url.address(), url.prefix + options().path, client_->with_found_token(options().fields)},
         options().channel, [self](const ws_link& link) { self->hand_over(link.open); },
         [self](const ws_refusal& refusal) { self->refused(refusal); });
     client_.reset();
@@ -146,6 +147,7 @@ channel_dialer::channel_dialer(dial_options options) {
                              "' must have at most 4,096 bytes and no control characters");
   }
   auto target = make_http_target(options.url, options.authority);
+  target.finds_token = options.finds_token && !target.proxy;
   state_.reset(new state{std::move(options), std::move(target)});
 }
 

@@ -16,6 +16,7 @@ struct dial_options {
   bool websocket = true;  ///< Whether to try WebSocket before polling.
   /// Is called at most once, with a sentence that says why the dialer polls.
   std::function<void(const std::string& notice)> on_fallback{};
+  bool finds_token = false;  ///< See `http_target`.
 };
 
 struct dial_failure {

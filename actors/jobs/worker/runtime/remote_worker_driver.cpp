@@ -78,6 +78,7 @@ peer_options remote_peer_options(const remote_worker_options& options) {
 connect_options remote_connect_options(const remote_worker_options& options, worker_watch& watch) {
   connect_options connect{options.urls, options.token, options.authority};
   if (!options.ticket) connect.terms.role = "server";
+  connect.finds_token = !options.ticket && !options.invitation;
   connect.terms.expected = options.signer;
   connect.on_report = [&watch, tell = options.on_connection](const connect_report& report) {
     if (tell && report.what != connect_report::kind::polling)

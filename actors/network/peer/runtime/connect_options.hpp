@@ -37,6 +37,7 @@ struct connect_options {
   std::function<void(const connect_report&)> on_report{};
   std::string path{};          ///< Of the server's channel routes; empty for the default.
   bool shared_memory = false;  ///< The URLs are shm:///NAME instead.
+  bool finds_token = false;    ///< Without `token`, that of this user's server on loopback is sent.
 };
 
 }  // namespace starling::actors

@@ -35,6 +35,7 @@ peer_connection::peer_connection(std::shared_ptr<channel_links> links, connect_o
     transports::dial_options dial{.url = one};
     if (!options_.path.empty()) dial.path = options_.path;
     if (!options_.token.empty()) dial.fields["authorization"] = "Bearer " + options_.token;
+    dial.finds_token = options_.finds_token;
     dial.authority = options_.authority;
     dial.websocket = options_.websocket;
     dial.on_fallback = [this](const std::string& notice) {

@@ -302,7 +302,7 @@ await runTests({
     const id = await me.update(ids[2], {text: 'the door'});
     await me.close();
     await fetch(`${coordinator.url.replace(/^ws/, 'http')}/api/v1/agents/memories/${ids[3]}`,
-      {method: 'DELETE'});
+      {method: 'DELETE', headers: coordinator.authorization()});
     assert(await cpp('sync') && await witness.sync());
     await witness.merge(before);
     assert.deepEqual(witness.memories().map((one) => [one.id, one.author, one.metadata]),

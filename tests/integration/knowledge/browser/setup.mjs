@@ -92,6 +92,10 @@ export class Coordinator {
     return this;
   }
 
+  authorization() {
+    return {Authorization: `Bearer ${readFileSync(join(this.state, 'token'), 'utf8').trim()}`};
+  }
+
   #command(...words) {
     return execFileSync(PROGRAM, ['agent', ...words, '--coordinator', this.url],
       {encoding: 'utf8', stdio: 'pipe'}).trim();

@@ -42,7 +42,8 @@ class Agents(Standing):
         self.member("--role=scout", "--folder=scout")
         self.call("starling", "worker", "--server", api.url, "--ticket=scout/ticket", status=1)
         self.assertIn("not a worker's", self.said)
-        self.call("starling", "worker", "--server", api.url, status=1)
+        self.call("starling", "worker", "--server", api.url, status=1,
+                  XDG_STATE_HOME=str(self.folder / "stranger"))
         self.agent(self.at, "--ticket=scout/ticket", "--role=worker", status=2)
         self.assertIn("the ticket is for a scout", self.said)
         self.member("--role=specialist", "--has=gpu")
@@ -67,7 +68,7 @@ class Agents(Standing):
         self.assertEqual([api.metric(f"knowledge_{name}")
                           for name in ("agents", "patterns", "memories")], [2, 1, 1])
         page = Api(api.url).line
-        page.request("GET", "/api/v1/events")
+        page.request("GET", "/api/v1/events", headers=api.headers)
         parts = json.loads(page.getresponse().readline()[len("data: "):])
         self.assertIn("&lt;hub&gt;", parts["title"])
         self.assertIn("1 visit<", parts["tiles"])
