@@ -12,8 +12,6 @@ import tempfile
 import time
 import unittest
 
-from cryptography.hazmat.primitives import serialization
-
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.append(str(ROOT / "tests/integration"))
 import hosts  # noqa: E402
@@ -50,8 +48,7 @@ def until(probe, seconds=120):
 
 def signed(kind, key, **statement):
     text = canonical({**statement, "type": f"starling {kind}"})
-    public = key.public_key().public_bytes(serialization.Encoding.Raw,
-                                           serialization.PublicFormat.Raw)
+    public = key.public_key().public_bytes_raw()
     return {"statement": text, "key": public.hex(), "signature": key.sign(text.encode()).hex()}
 
 
