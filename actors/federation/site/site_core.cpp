@@ -119,6 +119,7 @@ void site_core::hear(const welcome_message& welcome) {
   for (auto& [id, run] : runs_) {
     if (std::ranges::count(welcome.active, id) == 0) forget(run);
   }
+  record_missed_ends();
   if (const auto why = rejection_by([&] { record_gap(welcome.record_head); }); !why.empty())
     on(site_events::message_malformed{why});
   // The hub counts a site once it has its offer, and by then it has what the site knows.

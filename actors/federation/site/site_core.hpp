@@ -63,6 +63,10 @@ class site_core {
     bool is_reported = false;
     bool was_ready = false;  ///< In this session, before the hub has started this attempt.
     bool began_again = false;
+    bool has_waited = false;  ///< For the steward, since its review.
+    /// This and the next are of its latest review, which a host may outlast.
+    names exchanged;
+    std::size_t smallest_cell = 0;
     wall_time retry_at = 0;  ///< 0: nothing is to be repeated.
     double logged_round = 0;
     std::size_t logged_notes = 0;
@@ -103,6 +107,9 @@ class site_core {
   /// What a start takes from its project's share of privacy.
   [[nodiscard]] double charge_of(const local_run& run) const;
   void mask_scores(const local_run& run, site_result& result) const;
+  void request_review(local_run& run);
+  /// The only way from an order to the site's data, or to a word about it.
+  void follow_approved(local_run& run);
   void follow_order(local_run& run);
   void start(local_run& run);
   void launch_host(local_run& run);
@@ -122,6 +129,8 @@ class site_core {
   void record(const char* type, const local_run& run, json fields);
   void record_status(local_run& run);
   void record_projects();
+  /// Of the runs that the record takes for active, and the hub does not.
+  void record_missed_ends();
   /// Stops it, and has its files erased once nothing writes them.
   void delete_run(const std::string& id, json fields);
   void follow_deletion(const std::string& id, const std::string& by);

@@ -43,6 +43,20 @@ void site_core::record_projects() {
   }
 }
 
+void site_core::record_missed_ends() {
+  const auto expired = self_.history.due(folder_.retention, now_);  // an entry would renew them
+  std::vector<json> entries;
+  for (const auto& run : self_.history.runs()) {
+    if (run.has_ended() || run.deleted || self_.finished.contains(run.id) ||
+        std::ranges::count(announced_, run.id) > 0 || std::ranges::count(expired, run.id) > 0)
+      continue;
+    entries.push_back(record_entry(
+        "state", run.id, run.project,
+        {{"state", site_state::stopped}, {"reason", "it has ended while this site was away"}}));
+  }
+  for (auto& entry : entries) record(std::move(entry));
+}
+
 void site_core::on(const site_events::record_grown& grown) {
   for (const auto& leaf : grown.leaves) tree_.append(leaf);
   STARLING_ASSERT(grown.decided <= tree_.size(), "a decision lies beyond the end of the record");

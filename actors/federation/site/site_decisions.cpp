@@ -4,6 +4,35 @@
 
 namespace starling::actors::federation {
 
+namespace {
+
+/// `now` has taken the entry in already.
+void update_latest_decisions(site_decisions& now, const json& entry, wall_time time) {
+  const auto type = entry.value("type", "");
+  const auto index = entry.value("index", std::uint64_t{0});
+  if (type == "approval" || type == "denial") {
+    now.latest[entry.value("run", "")] = {.entry = index,
+                                          .approves = type == "approval",
+                                          .by = entry.value("by", ""),
+                                          .time = time,
+                                          .reason = entry.value("reason", "")};
+  } else if (type == "deletion") {
+    now.latest.erase(entry.value("run", ""));
+  } else if (type == "gap") {
+    std::erase_if(now.latest, [](const auto& one) { return one.second.approves; });
+  } else if (type == "migration") {
+    for (const auto& [need, given] : now.approved) {
+      if (need.starts_with("run-"))
+        now.latest[need.substr(4)] = {
+            .entry = index, .approves = true, .by = given.by, .time = given.time};
+    }
+    for (const auto& [run, reason] : now.denied)
+      now.latest[run] = {.entry = index, .time = time, .reason = reason};
+  }
+}
+
+}  // namespace
+
 void site_decisions::add(const json& entry, wall_time time) {
   const auto type = entry.value("type", "");
   const auto run = entry.value("run", "");
@@ -36,6 +65,17 @@ void site_decisions::add(const json& entry, wall_time time) {
   } else if (type == "reconciliation") {
     has_gap = false;
   }
+  update_latest_decisions(*this, entry, time);
+}
+
+decision_effect site_decisions::effect_of(const std::string& run, bool approves,
+                                          const std::set<std::string>& needs) const {
+  const auto earlier = latest.find(run);
+  if (earlier == latest.end()) return decision_effect::fresh;
+  if (earlier->second.approves != approves) return decision_effect::contradicts;
+  const auto is_approved = [this](const std::string& need) { return approved.contains(need); };
+  return !approves || std::ranges::all_of(needs, is_approved) ? decision_effect::repeats
+                                                              : decision_effect::fresh;
 }
 
 bool is_decision(const json& entry) {

@@ -14,6 +14,7 @@ namespace {
 struct steward_arguments : code_approval {
   std::string folder, steward, reason, since, until;
   names runs;
+  std::vector<std::uint64_t> overrules;
   bool as_json = false, as_html = false;
 
   [[nodiscard]] member site() const { return member::open(folder, {"site"}); }
@@ -24,7 +25,8 @@ using steward_command = subcommand<steward_arguments>;
 void print_held_runs(const site_history& history) {
   auto runs = json::array();
   for (const auto& run : history.runs()) {
-    if (!run.has_ended() && !run.deleted) runs.push_back(run);
+    if (!run.has_ended() && !run.deleted && !history.decisions().denied.contains(run.id))
+      runs.push_back(run);
   }
   print(std::string("Restored: ") + gap_problem + ".\n");
   if (!runs.empty())
@@ -34,6 +36,8 @@ void print_held_runs(const site_history& history) {
 void print_pending(const steward_arguments& a) {
   site_record record(a.site());
   record.follow();
+  if (!has_server(a.site().folder))
+    print("The site is not running. Runs may have arrived or ended since it last did.\n");
   if (record.decisions().has_gap) return print_held_runs(record.history());
   const auto groups = pending_groups(a.site(), record.decisions());
   if (groups.empty())
@@ -46,6 +50,22 @@ void print_pending(const steward_arguments& a) {
             std::to_string(runs.size()) + " runs at once\n");
     print(group_disclosure(runs) + '\n');
   }
+}
+
+void decide_on_runs(bool approves, const steward_arguments& a) try {
+  const auto repeated =
+      decide(a.site(), {.runs = a.runs, .approves = approves, .overrules = a.overrules}, a.act());
+  for (const auto& line : repeated) print(line + '\n');
+  const auto doubt = unless_confirmed(a.site());
+  for (const auto& run : a.runs)
+    print(short_id(run) + (approves ? " is approved\n" : " is denied\n"));
+  print(doubt);
+} catch (const decision_conflict& conflict) {
+  std::string flags;
+  for (const auto entry : conflict.entries) flags += " --overrule " + std::to_string(entry);
+  throw std::runtime_error(std::string(conflict.what()) +
+                           "\nhint: nothing is decided; to overrule that, repeat the command with" +
+                           flags);
 }
 
 /// Entries of the whole site, such as its policy, also concern each project. Decisions on code and
@@ -169,21 +189,13 @@ bool expire_site(const std::string& folder, bool dry_run) {
 
 void add_steward_commands(CLI::App& group) {
   using arguments = steward_arguments;
-  const auto decides = [](bool approves) {
-    return [approves](const arguments& a) {
-      for (const auto& run : a.runs) {
-        decide(a.site(), run, approves, a.act());
-        print(short_id(run) + (approves ? " is approved\n" : " is denied\n"));
-      }
-      print(unless_confirmed(a.site()));
-    };
-  };
   steward_command pending(group, "pending",
                           "Show the runs that await approval, and what would leave", print_pending);
   steward_command approve(group, "approve",
                           "Approve runs, with the code and members that `pending` shows",
-                          decides(true));
-  steward_command deny(group, "deny", "Deny runs, or stop them at this site", decides(false));
+                          std::bind_front(decide_on_runs, true));
+  steward_command deny(group, "deny", "Deny runs, or stop them at this site",
+                       std::bind_front(decide_on_runs, false));
   steward_command approvals(group, "approvals",
                             "List the approved code, with its project and data set",
                             [](const arguments& a) {
@@ -211,11 +223,16 @@ void add_steward_commands(CLI::App& group) {
                             reconcile_folder);
   for (auto* one : {&pending, &approve, &deny, &approvals, &revoke, &erase, &reconcile})
     one->option("DIR", &arguments::folder, "The site's folder");
-  for (auto* one : {&approve, &deny})
+  for (auto* one : {&approve, &deny}) {
     one->option("RUN", &arguments::runs, "The id of a run or a sweep, or its first digits");
+    one->option("--overrule", &arguments::overrules,
+                "The earlier decision that this one contradicts, by its entry in the record",
+                "ENTRY");
+  }
   for (auto* one : {&approve, &deny, &revoke, &erase, &reconcile}) {
     one->option("--reason", &arguments::reason,
-                one == &deny ? "For the record, and what the researcher is told" : "For the record",
+                one == &deny ? "For the record; it also goes to the hub and the researcher"
+                             : "For the record",
                 "TEXT");
     one->option("--steward", &arguments::steward,
                 one == &reconcile

@@ -882,7 +882,7 @@ paths:
       responses:
         200:
           description: It has succeeded.
-          content: {application/json: {schema: {type: object, properties: {title: {type: string}, parts: {type: array, items: {type: array, items: {type: string}}}}}}}
+          content: {application/json: {schema: {type: object, properties: {title: {type: string}, parts: {type: array, items: {type: array, items: {type: string}}}, requests: {type: array, items: {type: object}}, decisions: {type: object}}}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/site/runs/{run}/approve:
     parameters: [{name: run, in: path, required: true, schema: {type: string}}]
@@ -891,8 +891,16 @@ paths:
       summary: Approve a run or a sweep at this site.
       tags: [site]
       requestBody:
-        content: {application/json: {schema: {type: object, properties: {reason: {type: string}}}}}
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                reason: {type: string, description: For the record. That of a denial also goes to the hub and the researcher.}
+                seen: {type: string, description: From the page's `requests`. The decision is rejected if the request has changed since.}
+                overrule: {type: array, items: {type: integer}, description: The entries of the record whose decisions this one contradicts.}
       responses:
+        409: {$ref: "#/components/responses/Conflict"}
         200:
           description: It has succeeded.
           content: {application/json: {schema: {type: object, properties: {message: {type: string}}}}}
@@ -904,8 +912,16 @@ paths:
       summary: Deny or stop a run at this site.
       tags: [site]
       requestBody:
-        content: {application/json: {schema: {type: object, properties: {reason: {type: string}}}}}
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                reason: {type: string, description: For the record. That of a denial also goes to the hub and the researcher.}
+                seen: {type: string, description: From the page's `requests`. The decision is rejected if the request has changed since.}
+                overrule: {type: array, items: {type: integer}, description: The entries of the record whose decisions this one contradicts.}
       responses:
+        409: {$ref: "#/components/responses/Conflict"}
         200:
           description: It has succeeded.
           content: {application/json: {schema: {type: object, properties: {message: {type: string}}}}}

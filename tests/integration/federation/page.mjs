@@ -18,7 +18,7 @@ const found = { errors, text: await page.innerText('main'), injected: await page
 if (reason) await page.getByLabel('Reason').first().fill(reason);
 if (button) {
   await page.getByRole('button', { name: button }).click();
-  await page.getByText(awaited).waitFor({ state: 'detached' });
+  await page.getByText('This request was').waitFor();
 }
 console.log(JSON.stringify(found));
 await browser.close();

@@ -94,6 +94,32 @@ class Pages(consortium.Consortium):
         self.http("/api/v1/site", at="north", token=token)
         self.assertEqual(self.status, 401)
 
+    def test_two_stewards_decide_what_they_saw_and_once(self):
+        self.grant("north", {"heart": {**GRANT, "approve": "manual"}})
+        self.kill("west")  # so that an approved run keeps waiting
+        tokens = [self.call("site", "steward", "add", "north", name).strip()
+                  for name in ("anna", "ben")]
+        runs = []
+        for _ in range(2):
+            runs.append(self.submit("--project=heart"))
+            until(lambda: runs[-1] in self.call("site", "pending", "north"))
+        seen = json.loads(self.run_program(
+            "node", ROOT / "tests/integration/federation/stewards.mjs", shutil.which("chromium"),
+            self.urls["north"], *tokens, self.look("stewards")[1], self.starling, "federation",
+            "submit", "swarm.yaml", "--project=heart", "--as=lab"))
+        self.assertEqual(seen["errors"], [])
+        self.assertEqual(*seen["decided"])
+        self.assertEqual(*seen["rested"])
+        self.assertRegex(seen["refusal"], "denied by anna on .* UTC: no ethics vote")
+        self.assertEqual([re.search(r"Approve (\w+)\?", one)[1] for one in seen["cards"]],
+                         [*runs, seen["third"]])
+        self.assertEqual([re.findall(r"This request was (\w+ by \w+)", one)
+                          for one in seen["cards"]], [["approved by anna"], ["denied by anna"], []])
+        self.assertIn("a denial also goes to the hub and the researcher", seen["cards"][2])
+        self.assertEqual([(one["type"], one["run"][:12]) for one in self.record("north")
+                          if one["type"] in ("approval", "denial")],
+                         [("approval", runs[0]), ("denial", runs[1])])
+
     def test_a_steward_revokes_code_and_deletes_a_run(self):
         token = self.call("site", "steward", "add", "north", "anna")
         run = self.submit("--script=script.py", "--project=heart", "--sites=north,south",

@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """A site's record decides, also after a restore. Usage: record_test.py STARLING"""
+import concurrent.futures
 import contextlib
 import hashlib
 import json
+import re
 import sqlite3
 
 import consortium
@@ -80,6 +82,49 @@ class Record(consortium.Consortium):
         self.serve("north")
         self.ends(self.submit())
         self.assertRegex(self.call("site", "check", "north"), "decisions +ok")
+
+    def test_a_decision_names_the_state_that_it_saw_and_the_one_that_it_contradicts(self):
+        self.found(TWO, approve="manual")
+        run, other = self.submit(), self.submit()
+        until(lambda: len(json.loads(self.http("/api/v1/site/page", at="north"))["requests"]) == 2)
+        cards = json.loads(self.http("/api/v1/site/page", at="north"))["requests"]
+        self.assertEqual([one["runs"][0][:12] for one in cards], [run, other])
+        path = f"/api/v1/site/runs/{run}/approve"
+        for body, status in ({"seen": cards[1]["seen"]}, 409), ({"overrule": "1"}, 400):
+            self.http(path, body, at="north")
+            self.assertEqual(self.status, status)
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            list(pool.map(lambda _: self.call("site", "approve", "north", run), range(4)))
+        approval, = self.record("north", "approval")
+
+        said = self.call("site", "deny", "north", other, run, status=1)
+        self.assertIn(f"run {run} was approved by {approval['by']} on ", said)
+        flag = re.search(r"--overrule \d+", said)[0].split()
+        self.assertEqual((flag[1], self.record("north", "denial")), (str(approval["index"]), []))
+        self.call("site", "deny", "north", run, *flag)
+        self.assertIn("was already denied", self.call("site", "deny", "north", run))
+        denial, = self.record("north", "denial")
+        self.ends(run, "denied")
+        self.call("site", "approve", "north", run, *flag, status=1)
+        self.assertIn(f"[{denial['index']}]", self.http(path, {}, at="north"))
+        self.assertEqual(self.status, 409)
+        self.http(path, {"overrule": [denial["index"]]}, at="north")
+        self.assertEqual((self.status, len(self.record("north", "approval"))), (200, 2))
+
+    def test_a_restored_site_does_not_list_a_denied_run_as_waiting(self):
+        self.found(TWO, approve="manual")
+        denied, approved = self.submit(), self.submit()
+        self.approve(approved, "north")
+        until(lambda: denied in self.call("site", "pending", "north"))
+        self.copy_north()
+        self.call("site", "deny", "north", denied)
+        self.ends(denied, "denied")
+        self.restore_north("denial")
+        until(lambda: denied not in self.call("site", "pending", "north"))
+        self.assertIn(approved, self.call("site", "pending", "north"))
+        self.call("site", "deny", "north", approved)  # the gap has ended its approval
+        self.call("site", "reconcile", "north")
+        self.assertIn("No run awaits approval", self.call("site", "pending", "north"))
 
     def test_a_project_does_not_spend_its_share_twice(self):
         self.with_heart(epsilon=3.5)

@@ -246,7 +246,7 @@ class Federation(consortium.Consortium):
         self.assertEqual(self.call("site", "deny", "north", runs[0]), f"{runs[0][:12]} is denied\n")
         self.run_program("kill", "-STOP", self.processes["north"].pid)
         self.assertIn("only stored: the site has not confirmed it",
-                      self.call("site", "deny", "north", runs[1]))
+                      self.call("site", "deny", "north", runs[1], status=1))
         self.kill("north")
         self.assertIn("only stored: the site is not running",
                       self.call("site", "deny", "north", runs[2]))

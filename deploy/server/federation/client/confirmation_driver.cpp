@@ -24,7 +24,7 @@ bool server_confirms(const fs::path& folder) {
   fs::create_directory(folder / "confirm", problem);
   auto request = (folder / "confirm" / "XXXXXX").string();
   if (!actors::descriptor(::mkostemp(request.data(), O_CLOEXEC)).open()) return false;
-  const auto deadline = transports::now() + std::chrono::seconds(5);
+  const auto deadline = transports::now() + std::chrono::seconds(20);
   while (fs::exists(request, problem) && transports::now() < deadline)
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   return !fs::remove(request, problem) && !problem;
@@ -50,8 +50,9 @@ std::string unless_confirmed(const member& self) {
     return "This is only stored: the " + self.role +
            " is not running, and applies it when it starts.\n";
   if (server_confirms(self.folder)) return {};
-  return "This is only stored: the " + self.role +
-         " has not confirmed it within 5 s. See its log, and restart it if it does not answer.\n";
+  throw unconfirmed_decision(
+      "the decision is only stored: the " + self.role +
+      " has not confirmed it within 20 s; see its log, and restart it if it does not answer");
 }
 
 std::string unless_hub_confirms(const member& self) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <stdexcept>
+
 #include "deploy/server/federation/client/member_driver.hpp"
 
 // A command stores a decision in the folder of a site or a hub, and then leaves a file in `confirm`
@@ -13,8 +15,14 @@ namespace starling::deploy::federation {
 std::vector<fs::path> confirmation_requests(const fs::path& folder);
 void confirm(const std::vector<fs::path>& requests);
 
-/// For a command, after it has stored a decision. Waits up to five seconds for the server of the
-/// folder. Returns an empty text if that confirms, or else a line that says so.
+/// A running server has not said that it applies a stored decision.
+struct unconfirmed_decision : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+/// For a command, after it has stored a decision. Waits up to 20 seconds for the server of the
+/// folder. Returns an empty text if that confirms, or a line that says that none runs.
+/// Throws: unconfirmed_decision.
 std::string unless_confirmed(const member& self);
 /// The same after `change_roster`, which has asked the hub unless this is the hub's own folder.
 std::string unless_hub_confirms(const member& self);

@@ -3,6 +3,8 @@
 /* global addTip, byId, say, partsPath, Blob, FormData, URL, URLSearchParams, crypto, location,
    clearTimeout */
 const drawn = new WeakMap();
+const cards = new WeakMap(); // what a site has said of each request, by its element
+const busy = new WeakSet(); // rows of controls that wait for an answer
 let refreshes = 0;
 let nextRefresh;
 let shownView = "";
@@ -46,6 +48,46 @@ function show(parts) {
   if (isOtherView) (byId(focused) ?? all.querySelector("a, input"))?.focus();
 }
 
+function outcome(card, decisions) {
+  const texts = new Set(card.runs.map((run) => decisions[run]));
+  if (texts.size === 1 && !texts.has(undefined) && card.earlier !== [...texts][0]) {
+    return `This request was ${[...texts][0]}`;
+  }
+  return "This request has changed or ended. What still waits has a new card below.";
+}
+
+// A card is drawn once and keeps its place, so that a click meets what was read. New ones come last.
+function showRequests(requests, decisions) {
+  const list = byId("part-requests");
+  const waiting = new Map(requests.map((card) => [card.seen, card]));
+  const shown = new Set([...list.children].map((place) => cards.get(place).seen));
+  for (const card of requests.filter(({ seen }) => !shown.has(seen))) {
+    list.insertAdjacentHTML("beforeend", card.html);
+    cards.set(list.lastElementChild, { ...card, earlier: decisions[card.runs[0]] });
+  }
+  for (const place of list.children) {
+    const card = cards.get(place);
+    const waits = waiting.has(card.seen);
+    for (const control of place.querySelectorAll("button, input")) control.disabled = !waits;
+    const line = place.querySelector(".decision");
+    const text = waits ? "" : outcome(card, decisions);
+    if (line.textContent !== text) line.textContent = text;
+  }
+}
+
+// Scrolls so that the card or the control under the pointer stays there, whatever `draw` adds above.
+function holdingStill(draw) {
+  const all = byId("workspace");
+  const held = all.querySelector(".request:hover, details:hover");
+  const top = () => (held.isConnected ? held : byId(held.id))?.getBoundingClientRect().top;
+  const before = held && top();
+  draw();
+  if (!held) return;
+  window.scrollBy(0, (top() ?? before) - before);
+  const missing = before - (top() ?? before); // the page cannot scroll above its start
+  if (missing >= 1) all.style.paddingTop = `${(parseFloat(all.style.paddingTop) || 0) + missing}px`;
+}
+
 async function workspace() {
   const own = ++refreshes;
   clearTimeout(nextRefresh);
@@ -55,7 +97,10 @@ async function workspace() {
     if (own !== refreshes) return;
     byId("door").hidden = true;
     redraw(byId("heading"), page.title);
-    show(page.parts);
+    holdingStill(() => {
+      show(page.parts);
+      if (page.requests) showRequests(page.requests, page.decisions);
+    });
     say("live");
   } catch (error) {
     if (own !== refreshes) return;
@@ -85,9 +130,10 @@ async function download({ file, pieces }) {
 
 async function act({ dataset, parentElement: row }) {
   if (dataset.post) {
-    const body = JSON.stringify({ reason: row.querySelector("input")?.value });
-    const answer = await (await request(dataset.post, { method: "POST", body })).json();
-    workspace();
+    const { seen, overrule } = cards.get(row.closest(".request")) ?? {};
+    const body = JSON.stringify({ reason: row.querySelector("input")?.value, seen, overrule });
+    const answer = await (await request(dataset.post, { method: "POST", body })
+      .finally(() => { workspace(); })).json();
     return answer.message ?? answer.state;
   }
   const [name, parts] = dataset.pieces ? await download(dataset)
@@ -98,10 +144,14 @@ async function act({ dataset, parentElement: row }) {
   return "downloaded";
 }
 
-byId("workspace").addEventListener("click", async ({ target }) => {
-  if (!target.dataset.post && !target.dataset.file) return;
-  const output = target.parentElement.querySelector("output");
-  output.textContent = await act(target).catch((error) => error.message);
+byId("workspace").addEventListener("click", async ({ target, detail: clicks }) => {
+  const row = target.parentElement;
+  if ((!target.dataset.post && !target.dataset.file) || clicks > 1 || busy.has(row)) return;
+  const output = row.querySelector("output");
+  if (target.dataset.post) busy.add(row);
+  const text = await act(target).catch((error) => error.message);
+  busy.delete(row);
+  holdingStill(() => { output.textContent = text; });
 });
 byId("workspace").addEventListener("submit", (event) => {
   event.preventDefault();

@@ -1,5 +1,7 @@
 #include "deploy/server/federation/site/site_page_driver.hpp"
 
+#include <ranges>
+
 #include "deploy/report/page/markup.hpp"
 #include "deploy/server/federation/client/confirmation_driver.hpp"
 #include "deploy/server/federation/pages/record_views.hpp"
@@ -8,6 +10,13 @@
 namespace starling::deploy::federation {
 
 namespace {
+
+constexpr std::size_t cards_max = 20;
+constexpr std::size_t shown_decisions_max = 1000;
+
+json body_of_decision(const http_request& request) {
+  return request.body.empty() ? json::object() : parse_object(request.body);
+}
 
 steward_act act_of_request(const site_decisions& decisions, const http_request& request) {
   const bool is_shared = request.session->credential == transports::http_credential::token;
@@ -24,7 +33,7 @@ steward_act act_of_request(const site_decisions& decisions, const http_request& 
   if (request.method == "POST" && decisions.has_gap)
     throw http_error(403, "not_a_steward", gap_problem);
   return {name, is_shared ? "the site's token" : "their token",
-          request.body.empty() ? "" : parse_object(request.body).value("reason", "")};
+          body_of_decision(request).value("reason", "")};
 }
 
 /// A file that is not shown is named, with the reason.
@@ -49,14 +58,14 @@ std::string code_html(const fs::path& folder, const std::string& id) {
   return html;
 }
 
-std::string reason_html(const std::string& id) {
-  return R"(<input aria-label="Reason" placeholder="Reason, for the record" )"
-         R"(maxlength="500" id="why-)" +
-         page_text(id) + "\"/>";
+std::string reason_html(const std::string& id, const std::string& hint = "Reason, for the record") {
+  return R"(<input aria-label="Reason" maxlength="500" placeholder=")" + page_text(hint) +
+         R"(" id="why-)" + page_text(id) + "\"/>";
 }
 
-std::string request_html(const member& self, const std::string& id, const std::vector<json>& runs) {
-  auto body = lines_html(group_disclosure(runs));
+std::string request_html(const member& self, const std::string& id, const std::vector<json>& runs,
+                         const std::string& earlier_decisions) {
+  auto body = lines_html(group_disclosure(runs) + earlier_decisions);
   std::set<std::string> codes;
   for (const auto& run : runs) {
     for (const auto& need : run.at("needs").get<names>()) {
@@ -66,10 +75,43 @@ std::string request_html(const member& self, const std::string& id, const std::v
   }
   const auto path = "api/v1/site/runs/" + id;
   const auto count = runs.size() > 1 ? " all " + std::to_string(runs.size()) : "";
-  body += controls_html(reason_html(id) + button_html("Approve" + count, path + "/approve") +
-                        button_html("Deny" + count, path + "/deny"));
+  body +=
+      "<p class=\"remark\">The reason is recorded. That of a denial also goes to the hub and "
+      "the researcher.</p>" +
+      controls_html(reason_html(id, "Reason") + button_html("Approve" + count, path + "/approve") +
+                    button_html("Deny" + count, path + "/deny")) +
+      R"(<p class="decision" role="status"></p>)";
   return figure_block((runs.size() > 1 ? "Approve the sweep " : "Approve ") + short_id(id) + '?',
-                      runs[0].value("name", ""), "", body, "wide");
+                      runs[0].value("name", ""), "", body, "wide request");
+}
+
+/// A request as the page shows it, with what a decision on it must name.
+json request_card(const member& self, const std::string& id, const std::vector<json>& runs,
+                  const site_decisions& decisions) {
+  names ids;
+  std::vector<std::uint64_t> overrules;
+  std::string earlier;
+  for (const auto& run : runs) {
+    const auto latest = decisions.latest.find(ids.emplace_back(run.at("id")));
+    if (latest == decisions.latest.end()) continue;
+    overrules.push_back(latest->second.entry);
+    earlier += "\nRun " + short_id(ids.back()) + " was " + decision_text(latest->second) +
+               "\nIt needs a new approval. A denial overrules the earlier one.\n";
+  }
+  return {{"runs", ids},
+          {"seen", group_state(runs, decisions)},
+          {"overrule", overrules},
+          {"html", request_html(self, id, runs, earlier)}};
+}
+
+/// The text of the newest decisions, by run.
+json decision_texts(const site_decisions& decisions) {
+  std::map<std::uint64_t, std::string, std::greater<>> runs;
+  for (const auto& [run, one] : decisions.latest) runs[one.entry] = run;
+  auto texts = json::object();
+  for (const auto& one : runs | std::views::take(shown_decisions_max))
+    texts[one.second] = decision_text(decisions.latest.at(one.second));
+  return texts;
 }
 
 std::string latest_html(const char* title, std::vector<json> entries, const names& types) {
@@ -109,9 +151,14 @@ json steward_page(const member& self, const json& view, const site_decisions& de
   page_parts parts;
   if (!view.value("problem", "").empty())
     parts.emplace_back("problem", "<p class=\"detail\">" + page_text(view.at("problem")) + "</p>");
-  for (const auto& [id, runs] : pending_groups(self, decisions)) {
-    if (parts.size() < 20) parts.emplace_back(id, request_html(self, id, runs));
-  }
+  const auto groups = pending_groups(self, decisions);
+  auto cards = json::array();
+  for (const auto& [id, runs] : groups | std::views::take(cards_max))
+    cards.push_back(request_card(self, id, runs, decisions));
+  parts.emplace_back("requests", "");  // the page puts the cards here
+  if (groups.size() > cards_max)
+    parts.emplace_back("more", "<p class=\"remark\">Further requests that wait: " +
+                                   std::to_string(groups.size() - cards_max) + "</p>");
   const auto entries = latest_entries(self);
   parts.insert(
       parts.end(),
@@ -129,15 +176,33 @@ json steward_page(const member& self, const json& view, const site_decisions& de
                                lines_html(read_file(self.folder / "site.yaml")), "wide")}});
   return {{"title", "<h1>Site " + page_text(self.name) + "</h1><p class=\"facts\">Signed in as " +
                         page_text(who.by + ", by " + who.via) + "</p>"},
-          {"parts", parts}};
+          {"parts", parts},
+          {"requests", cards},
+          {"decisions", decision_texts(decisions)}};
 }
 
-json answer_when_confirmed(const member& self, const std::string& done) {
+json answer_when_confirmed(const member& self, const std::string& done) try {
   const auto doubt = unless_confirmed(self);
   return {{"message", done + (doubt.empty() ? "" : ". " + doubt)}, {"confirmed", doubt.empty()}};
+} catch (const unconfirmed_decision& error) {
+  return {{"message", done + ", but " + error.what()}, {"confirmed", false}};
 }
 
-json decide_on_run(const member& self, const steward_act& act, const std::string& rest) {
+run_verdict verdict_in(const json& body, const std::string& id, bool approves) {
+  run_verdict verdict{.runs = {id}, .approves = approves};
+  if (body.contains("seen")) {
+    require(body.at("seen").is_string(), "seen: accepted: the text that the page has for the run");
+    verdict.seen = body.at("seen").get<std::string>();
+  }
+  const auto entries = body.value("overrule", json::array());
+  require(entries.is_array() && std::ranges::all_of(entries, &json::is_number_unsigned),
+          "overrule: accepted: a list of the indexes of entries in the record");
+  entries.get_to(verdict.overrules);
+  return verdict;
+}
+
+json decide_on_run(const member& self, const steward_act& act, const std::string& rest,
+                   const json& body) try {
   const auto id = rest.substr(0, rest.rfind('/'));
   if (rest.ends_with("/delete")) {
     delete_runs(self, {id}, "", act);
@@ -145,11 +210,18 @@ json decide_on_run(const member& self, const steward_act& act, const std::string
   }
   const bool approves = rest.ends_with("/approve");
   require(approves || rest.ends_with("/deny"), "accepted: ID/approve, ID/deny, ID/delete");
-  decide(self, id, approves, act);
+  const auto repeated = decide(self, verdict_in(body, id, approves), act);
+  if (!repeated.empty()) return answer_when_confirmed(self, repeated.front());
   return answer_when_confirmed(self, approves ? "approved" : "denied");
+} catch (const decision_conflict& conflict) {
+  const auto remedy = conflict.entries.empty() ? std::string()
+                                               : "; to overrule that, send \"overrule\": " +
+                                                     json(conflict.entries).dump();
+  throw http_error(409, "conflict", "nothing is decided: " + (conflict.what() + remedy));
 }
 
-json decide_on_code(const member& self, const steward_act& act, const std::string& rest) {
+json decide_on_code(const member& self, const steward_act& act, const std::string& rest,
+                    const json&) {
   require(rest.ends_with("/revoke"), "accepted: CODE/revoke");
   const auto name = rest.substr(0, rest.rfind('/'));
   const auto all = code_approvals(decisions_of(self));
@@ -165,7 +237,8 @@ std::vector<http_route> steward_routes(const member& self, site& served) {
   const auto route = [&served](const char* method, const char* path, auto handler) {
     const auto checked = [&served, handler](const http_request& request, const std::string& rest) {
       try {
-        return json_answer(handler(act_of_request(served.decisions(), request), rest));
+        const auto act = act_of_request(served.decisions(), request);
+        return json_answer(handler(act, rest, body_of_decision(request)));
       } catch (const std::invalid_argument& error) {
         throw http_error(400, "invalid", error.what());
       }
@@ -175,7 +248,7 @@ std::vector<http_route> steward_routes(const member& self, site& served) {
   return {route("POST", "/api/v1/site/runs/*", std::bind_front(decide_on_run, std::cref(self))),
           route("POST", "/api/v1/site/code/*", std::bind_front(decide_on_code, std::cref(self))),
           route("GET", "/api/v1/site", [&served](const auto&...) { return served.view(); }),
-          route("GET", "/api/v1/site/page", [&](const steward_act& who, const auto&) {
+          route("GET", "/api/v1/site/page", [&](const steward_act& who, const auto&...) {
             return steward_page(self, served.view(), served.decisions(), who);
           })};
 }

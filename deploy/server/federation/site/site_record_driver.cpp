@@ -186,6 +186,11 @@ std::vector<json> site_record::prepare_to_append() {
 }
 
 std::string site_record::append(const std::vector<json>& entries) {
+  return append_decided([&](const site_history&) { return entries; });
+}
+
+std::string site_record::append_decided(
+    const std::function<std::vector<json>(const site_history&)>& decide) {
   const std::scoped_lock lock(mutex_);
   const auto record = self_.folder / "record";
   const auto file = record / actors::audit_log_file;
@@ -193,6 +198,7 @@ std::string site_record::append(const std::vector<json>& entries) {
   const auto held = lock_record(record, LOCK_EX);
   read_new_entries({});
   const bool migrates = known_.history.decisions().version < site_record_version;
+  const auto entries = decide(known_.history);
   auto all = prepare_to_append();
   all.insert(all.end(), entries.begin(), entries.end());
   auto tree = known_.tree;

@@ -26,6 +26,9 @@ class site_record {
   /// Returns the signed head, once it is on the disk with the entries. A folder of an earlier
   /// release is migrated first.
   std::string append(const std::vector<json>& entries);
+  /// Appends what `decide` makes of the record as it is then: nobody appends in between. `decide`
+  /// may throw anything, and must not use this record.
+  std::string append_decided(const std::function<std::vector<json>(const site_history&)>& decide);
 
   /// As of the last `follow` or `append`. The first is for the site's core, which then gets what
   /// others write as `news`.

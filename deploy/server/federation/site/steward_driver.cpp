@@ -1,5 +1,6 @@
 #include "deploy/server/federation/site/steward_driver.hpp"
 
+#include <limits>
 #include <sstream>
 
 #include "actors/privacy/ledger/ledger_file_driver.hpp"
@@ -10,6 +11,7 @@
 #include "deploy/server/federation/site/retention_driver.hpp"
 #include "deploy/server/federation/site/run_task_driver.hpp"
 #include "messages/text/hexadecimal.hpp"
+#include "messages/text/printable.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 
 namespace starling::deploy::federation {
@@ -177,22 +179,28 @@ std::size_t revoke_code(const member& self, const code_approval& which, const st
   return all.size();
 }
 
-std::map<std::string, std::vector<json>> pending_groups(const member& self,
-                                                        const site_decisions& decisions) {
+std::vector<std::pair<std::string, std::vector<json>>> pending_groups(
+    const member& self, const site_decisions& decisions) {
   const auto is_approved = [&](const std::string& need) {
     return decisions.approved.contains(need);
   };
-  std::map<std::string, std::vector<json>> sweeps, groups;
+  std::map<std::string, std::vector<json>> sweeps;
   for (const auto& run : pending_runs(self)) {
     if (!decisions.denied.contains(run.value("id", "")) &&
         !std::ranges::all_of(run.at("needs").get<names>(), is_approved))
       sweeps[run.value("sweep", run.value("id", ""))].push_back(run);
   }
+  std::vector<std::pair<std::string, std::vector<json>>> groups;
   for (const auto& [sweep, runs] : sweeps) {
     std::string ids;
     for (const auto& run : runs) ids += run.value("id", "");
-    groups[runs.size() == 1 ? ids : sha256(ids).substr(0, 40)] = runs;
+    groups.emplace_back(runs.size() == 1 ? ids : sha256(ids).substr(0, 40), runs);
   }
+  std::ranges::stable_sort(groups, {}, [](const auto& group) {
+    auto first = std::numeric_limits<wall_time>::max();
+    for (const json& run : group.second) first = std::min(first, run.value("submitted", first));
+    return first;
+  });
   return groups;
 }
 
@@ -219,39 +227,125 @@ std::string group_disclosure(const std::vector<json>& runs) {
   return text;
 }
 
-void decide(const member& self, const std::string& run, bool approve, const steward_act& act) {
-  require(run.size() >= 6 && messages::is_lowercase_hex(run, run.size()),
-          "'" + run + "' is not a run (accepted: at least 6 digits of its id)");
-  auto fields = act.fields();
-  site_record record(self);
-  const auto history = read_history(self, record);
-  const auto& decisions = history.decisions();
-  require(!approve || !decisions.has_gap, gap_problem);
-  auto found = pending_groups(self, decisions);
-  for (const auto& one : pending_runs(self)) found[one.at("id")].assign(1, one);
+std::string group_state(const std::vector<json>& runs, const site_decisions& decisions) {
+  auto state = json::array();
+  for (const auto& run : runs) {
+    const auto latest = decisions.latest.find(run.at("id"));
+    state.push_back({run.at("id"), run.value("disclosure", ""), run.value("needs", names()),
+                     latest == decisions.latest.end() ? 0 : latest->second.entry});
+  }
+  return sha256(as_text(state));
+}
+
+std::string decision_text(const run_decision& decision) {
+  return messages::printable((decision.approves ? "approved" : "denied") +
+                             (decision.by.empty() ? "" : " by " + decision.by) + " on " +
+                             minute_text(decision.time) + " UTC" +
+                             (decision.reason.empty() ? "" : ": " + decision.reason));
+}
+
+namespace {
+
+/// The runs that a verdict names, each once. One that does not wait has only its id.
+std::vector<json> runs_of_verdict(const member& self, const site_history& history,
+                                  const run_verdict& verdict) {
+  std::map<std::string, std::vector<json>> known;
+  for (auto& group : pending_groups(self, history.decisions())) known.insert(std::move(group));
+  for (const auto& one : pending_runs(self)) known[one.at("id")].assign(1, one);
   for (const auto& one : history.runs()) {
-    if (!one.deleted) found.try_emplace(one.id, 1, json{{"id", one.id}});
+    if (!one.deleted) known.try_emplace(one.id, 1, json{{"id", one.id}});
   }
-  std::erase_if(found, [&](const auto& one) { return !one.first.starts_with(run); });
-  require(found.size() == 1, "no single run or sweep here has an id that begins with " + run +
-                                 "; see `starling site pending`");
-  for (const auto& one : found.begin()->second) {
-    const std::string id = one.at("id");
-    auto needs = one.value("needs", std::set<std::string>());
-    const auto approved = record.decisions().approved;
-    std::erase_if(needs, [&](const auto& need) { return approved.contains(need); });
-    needs.insert("run-" + id);
-    if (approve) fields.update({{"needs", needs}, {"disclosure", one.value("disclosure", "")}});
-    auto code = code_approvals(decisions);
-    std::erase_if(code, [&](const auto& given) { return approve || given.run != id; });
-    auto entries = revocations_of(code, act.fields());
-    entries.insert(entries.begin(),
-                   record_entry(approve ? "approval" : "denial", id,
-                                history.of(id).project.empty() ? one.value("project", "")
-                                                               : history.of(id).project,
-                                fields));
-    record.append(entries);
+  std::vector<json> runs;
+  for (const auto& start : verdict.runs) {
+    require(start.size() >= 6 && messages::is_lowercase_hex(start, start.size()),
+            "'" + start + "' is not a run (accepted: at least 6 digits of its id)");
+    const auto matches = [&](const auto& one) { return one.first.starts_with(start); };
+    const auto count = std::ranges::count_if(known, matches);
+    if (count == 0 && verdict.seen)
+      throw decision_conflict("this request has been decided, or has changed, since it was shown");
+    require(count == 1, "no single run or sweep here has an id that begins with " + start +
+                            "; see `starling site pending`");
+    for (const auto& run : std::ranges::find_if(known, matches)->second) {
+      if (std::ranges::count(runs, run) == 0) runs.push_back(run);
+    }
   }
+  return runs;
+}
+
+decision_effect effect_on_run(const json& run, bool approves, const site_decisions& decisions) {
+  return decisions.effect_of(run.at("id"), approves, run.value("needs", std::set<std::string>()));
+}
+
+/// `runs`: those that the verdict names.
+void require_no_conflict(const std::vector<json>& runs, const run_verdict& verdict,
+                         const site_decisions& decisions) {
+  std::set<std::uint64_t> entries;
+  std::string contradicted;
+  bool is_repeated = true;
+  for (const auto& run : runs) {
+    const auto effect = effect_on_run(run, verdict.approves, decisions);
+    is_repeated = is_repeated && effect == decision_effect::repeats;
+    if (effect != decision_effect::contradicts) continue;
+    const auto& earlier = decisions.latest.at(run.at("id"));
+    if (std::ranges::count(verdict.overrules, earlier.entry) == 0)
+      contradicted += (contradicted.empty() ? "run " : "; run ") + short_id(run.at("id")) +
+                      " was " + decision_text(earlier);
+    entries.insert(earlier.entry);
+  }
+  if (!is_repeated && verdict.seen && *verdict.seen != group_state(runs, decisions))
+    throw decision_conflict(contradicted.empty() ? "this request has changed since it was shown"
+                                                 : contradicted);
+  if (!contradicted.empty()) throw decision_conflict(contradicted, entries);
+}
+
+/// `given`: the needs that are approved, to which an approval adds its own.
+std::vector<json> entries_of_decision(const json& run, bool approves, const steward_act& act,
+                                      const site_history& history, std::set<std::string>& given) {
+  const std::string id = run.at("id");
+  const auto project_name =
+      history.of(id).project.empty() ? run.value("project", "") : history.of(id).project;
+  auto fields = act.fields();
+  if (approves) {
+    std::set<std::string> needs{"run-" + id};
+    for (const auto& need : run.value("needs", names())) {
+      if (given.insert(need).second) needs.insert(need);
+    }
+    fields.update({{"needs", needs}, {"disclosure", run.value("disclosure", "")}});
+    return std::vector<json>(1, record_entry("approval", id, project_name, fields));
+  }
+  auto code = code_approvals(history.decisions());
+  std::erase_if(code, [&](const auto& one) { return one.run != id; });
+  auto entries = revocations_of(code, fields);
+  entries.insert(entries.begin(), record_entry("denial", id, project_name, fields));
+  return entries;
+}
+
+}  // namespace
+
+names decide(const member& self, const run_verdict& verdict, const steward_act& act) {
+  site_record record(self);
+  read_history(self, record);  // takes in what an earlier release has kept beside the record
+  names repeated;
+  record.append_decided([&](const site_history& history) {
+    const auto& decisions = history.decisions();
+    require(!verdict.approves || !decisions.has_gap, gap_problem);
+    const auto runs = runs_of_verdict(self, history, verdict);
+    require_no_conflict(runs, verdict, decisions);
+    std::set<std::string> given;
+    for (const auto& one : decisions.approved) given.insert(one.first);
+    std::vector<json> entries;
+    for (const auto& run : runs) {
+      if (effect_on_run(run, verdict.approves, decisions) == decision_effect::repeats) {
+        repeated.push_back("run " + short_id(run.at("id")) + " was already " +
+                           decision_text(decisions.latest.at(run.at("id"))));
+      } else {
+        std::ranges::move(entries_of_decision(run, verdict.approves, act, history, given),
+                          std::back_inserter(entries));
+      }
+    }
+    return entries;
+  });
+  return repeated;
 }
 
 }  // namespace starling::deploy::federation

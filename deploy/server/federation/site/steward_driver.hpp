@@ -1,9 +1,11 @@
 #pragma once
 
+#include <optional>
 #include <set>
+#include <stdexcept>
 
 #include "actors/federation/format/spending.hpp"
-#include "actors/federation/site/site_decisions.hpp"
+#include "actors/federation/site/site_history.hpp"
 #include "deploy/server/federation/client/member_driver.hpp"
 #include "deploy/server/federation/plan/site_file.hpp"
 #include "optimizers/datasets/columns/column_table.hpp"
@@ -49,16 +51,37 @@ void remove_steward(const member& self, const std::string& name);
 /// Empty if it is nobody's.
 std::string steward_with(const site_decisions& decisions, const std::string& token);
 
-/// The pending runs by sweep, or singly. A sweep's id stands for exactly these runs, so that no
-/// later one is approved with them.
-std::map<std::string, std::vector<json>> pending_groups(const member& self,
-                                                        const site_decisions& decisions);
+/// The pending runs by sweep, or singly, each with its id, in order of arrival. A sweep's id stands
+/// for exactly these runs, so that no later one is approved with them.
+std::vector<std::pair<std::string, std::vector<json>>> pending_groups(
+    const member& self, const site_decisions& decisions);
 /// That of the first run, and the lines in which each other run differs from it.
 std::string group_disclosure(const std::vector<json>& runs);
 
-/// Returns once the decision is on the disk. A denial also stops a run that has begun, and
-/// revokes the code that was approved with it. `run` may also be a sweep.
-void decide(const member& self, const std::string& run, bool approve, const steward_act& act);
+/// Changes with what these runs disclose or need, and with each decision on one of them.
+std::string group_state(const std::vector<json>& runs, const site_decisions& decisions);
+/// Such as "denied by anna on 2027-01-10 09:30 UTC: no ethics vote".
+std::string decision_text(const run_decision& decision);
+
+struct run_verdict {
+  names runs;  ///< The first digits of runs or sweeps.
+  bool approves = false;
+  std::optional<std::string> seen{};       ///< The `group_state` that the steward was shown.
+  std::vector<std::uint64_t> overrules{};  ///< Entries of the record that it may contradict.
+};
+
+/// A verdict does not fit what the record says by now.
+struct decision_conflict : std::runtime_error {
+  explicit decision_conflict(const std::string& text, std::set<std::uint64_t> contradicted = {})
+      : std::runtime_error(text), entries(std::move(contradicted)) {}
+
+  std::set<std::uint64_t> entries;  ///< To overrule. Empty: the state is not the one that was seen.
+};
+
+/// Decides all runs or none, and returns once that is on the disk, with a sentence for each run
+/// that was decided so already. A denial also stops a run that has begun, and revokes the code that
+/// was approved with it. Throws: decision_conflict.
+names decide(const member& self, const run_verdict& verdict, const steward_act& act);
 
 struct code_approval {
   std::string hash;
