@@ -15,6 +15,7 @@
 #include "actors/audit/retention/expiry_record.hpp"
 #include "actors/system/file_lock_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
+#include "actors/system/private_file_driver.hpp"
 #include "messages/text/base64.hpp"
 
 namespace starling::actors {
@@ -194,7 +195,7 @@ class directory_expiry {
     const auto text = to_json(whole);
     if (text.size() > expiry_bytes_max) return "the leaf hashes would take more than 512 MiB";
     remove_abandoned_parts(path);
-    return pending_file(path).replace_with(text);
+    return pending_file(path).replace_with(text, private_file_mode);
   }
 
   static constexpr const char* compared_file = "compared.json";

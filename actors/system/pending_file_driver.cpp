@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "actors/system/durable_write_driver.hpp"
+#include "actors/system/private_file_driver.hpp"
 
 namespace starling::actors {
 
@@ -47,10 +48,26 @@ bool copy_all(int from, int to) {
 
 /// Whose the file was, and who could read it, stays as it was.
 void take_over_rights(const fs::path& from, int file) {
-  struct stat found {};
+  struct stat found{};
   if (::stat(from.c_str(), &found) != 0) return;
   static_cast<void>(!::fchown(file, found.st_uid, found.st_gid));  // root alone can
   ::fchmod(file, found.st_mode & 07777U);
+}
+
+/// So that root does not lock a user out of a file in that user's folder. Whoever has put a file
+/// into somebody else's folder does not get the new content.
+void keep_owner_at_home(const fs::path& from, int file) {
+  struct stat found{};
+  struct stat folder{};
+  const auto parent = from.has_parent_path() ? from.parent_path() : fs::path(".");
+  if (::stat(from.c_str(), &found) == 0 && ::stat(parent.c_str(), &folder) == 0 &&
+      found.st_uid == folder.st_uid)
+    static_cast<void>(!::fchown(file, found.st_uid, found.st_gid));
+}
+
+bool is_for_owner_only(int file) {
+  struct stat found{};
+  return ::fstat(file, &found) == 0 && (found.st_mode & (S_IRWXG | S_IRWXO)) == 0;
 }
 
 }  // namespace
@@ -97,6 +114,7 @@ std::string pending_file::write_pieces(const pieces& content, std::optional<fs::
     const bool closed = error == EACCES || error == EPERM || error == EROFS;
     if (closed && ::access(place_.path.c_str(), W_OK) == 0) {
       place_.as_it_is = true;
+      if (who == private_file_mode) make_private_file(place_.path);
       return write_as_it_is(content, O_TRUNC);
     }
     errno = error;
@@ -104,7 +122,11 @@ std::string pending_file::write_pieces(const pieces& content, std::optional<fs::
   }
   made_ = true;
   ::flock(held_->number(), LOCK_EX | LOCK_NB);  // nobody takes it for abandoned
-  if (!who) take_over_rights(place_.path, held_->number());
+  if (who) {
+    keep_owner_at_home(place_.path, held_->number());
+  } else {
+    take_over_rights(place_.path, held_->number());
+  }
   const bool written =
       content([this](std::string_view piece) { return write_fully(held_->number(), piece); }) &&
       ::fsync(held_->number()) == 0;
@@ -123,6 +145,7 @@ std::string pending_file::publish(bool replace) {
   } else {
     // Mounted by itself, as containers have single files, or somebody else's who shares it.
     const bool fixed = errno == EBUSY || errno == EPERM || errno == EACCES;
+    if (fixed && is_for_owner_only(held_->number())) make_private_file(place_.path);
     const descriptor there(fixed ? ::open(place_.path.c_str(), O_WRONLY | O_TRUNC | O_CLOEXEC)
                                  : -1);
     if (!there.open() || !copy_all(held_->number(), there.number())) {

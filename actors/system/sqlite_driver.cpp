@@ -5,6 +5,7 @@
 
 #include <sqlite3.h>
 
+#include "actors/system/private_file_driver.hpp"
 #include "messages/assertion.hpp"
 
 namespace starling::actors {
@@ -86,6 +87,12 @@ void sql_statement::read(std::string& into) {
 sqlite_database::sqlite_database(const std::filesystem::path& file, sql_error_handler on_error,
                                  std::chrono::milliseconds lock_wait)
     : on_error_(on_error), connection_(nullptr, sqlite3_close) {
+  if (!file.empty()) {
+    make_private_file(file);  // a new journal gets the same mode
+    std::error_code unknown;
+    if (const auto journal = file.string() + "-wal"; std::filesystem::exists(journal, unknown))
+      make_private_file(journal);
+  }
   sqlite3* opened = nullptr;
   const int code =
       sqlite3_open_v2(file.empty() ? ":memory:" : absolute(file).c_str(), &opened,

@@ -8,6 +8,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/system/pending_file_driver.hpp"
 #include "deploy/cli/flags/build_kind.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
@@ -123,9 +124,9 @@ int config(const config_arguments& a) {
     return std::cout ? exit_success : exit_failed;
   }
   tell_kept(*a.output, keep_earlier_file(*a.output, *text));
-  const auto written = write_whole(*a.output, *text);
-  if (!written) std::cerr << "starling: " << written.error() << '\n';
-  return written ? exit_success : exit_failed;
+  const auto problem = actors::pending_file(*a.output).replace_with(*text);
+  if (!problem.empty()) std::cerr << "starling: " << problem << '\n';
+  return problem.empty() ? exit_success : exit_failed;
 }
 
 struct report_arguments {

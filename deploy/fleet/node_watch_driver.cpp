@@ -4,6 +4,7 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/system/private_file_driver.hpp"
 #include "deploy/fleet/overloaded.hpp"
 #include "deploy/report/figures/figures.hpp"
 
@@ -20,7 +21,9 @@ node_watch::node_watch(std::size_t host, std::string name, std::filesystem::path
       name_(std::move(name)),
       folder_(std::move(folder)),
       relay_(relay),
-      log_(folder_ / "node.log") {}
+      log_(folder_ / "node.log") {
+  actors::make_private_file(folder_ / "node.log");
+}
 
 std::string node_watch::start(const std::vector<std::string>& command, std::string_view opening) {
   talk_ = {};
@@ -104,6 +107,7 @@ void node_watch::relay_line() {
 
 void node_watch::keep(const file_began& file) {
   file_ = folder_ / file.name;
+  actors::make_private_file(file_.string() + ".part");
   into_.open(file_.string() + ".part", std::ios::binary);
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/core/swarm/prepare.hpp"
+#include "actors/system/pending_file_driver.hpp"
 #include "deploy/config/defaults.hpp"
 #include "deploy/config/overrides.hpp"
 #include "deploy/config/swarm_file.hpp"
@@ -33,8 +34,8 @@ void write_swarm(const std::filesystem::path& file, const swarm_options& options
   const auto text = deploy::to_yaml(options);
   if (const auto kept = deploy::keep_earlier_file(file, text); !kept.empty())
     std::cerr << "the earlier " + file.string() + " is now " + kept.string() + '\n';
-  const auto written = deploy::write_whole(file, text);
-  if (!written) throw std::runtime_error(written.error());
+  const auto problem = actors::pending_file(file).replace_with(text);
+  if (!problem.empty()) throw std::runtime_error(problem);
 }
 
 }  // namespace starling

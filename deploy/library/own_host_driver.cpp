@@ -22,6 +22,7 @@
 #include "actors/network/host/wire/admission.hpp"
 #include "actors/network/membership/host_quorum.hpp"
 #include "actors/system/output_directory_driver.hpp"
+#include "actors/system/private_file_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/host_list_files_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
@@ -157,6 +158,7 @@ std::optional<host_error> keep_letters(const host_flags& flags,
     settings.on_evidence = evidence_writer(flags.evidence, key, on_news);
   }
   if (!flags.outgoing.empty()) {
+    actors::make_private_file(flags.outgoing);
     const auto file = std::make_shared<std::ofstream>(flags.outgoing, std::ios::binary);
     if (!*file) return host_error{"--outgoing", {}, flags.outgoing + " cannot be written"};
     settings.on_outgoing = outgoing_writer(file, key);

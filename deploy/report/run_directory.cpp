@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/system/pending_file_driver.hpp"
+#include "actors/system/private_file_driver.hpp"
 #include "deploy/report/audit_lines.hpp"
 #include "deploy/report/html_report.hpp"
 #include "deploy/report/page/search/comparison.hpp"
@@ -83,7 +84,7 @@ std::optional<std::string> take_objective(const fs::path& path, report_input& ou
 }  // namespace
 
 write_result write_whole(const fs::path& path, std::string_view content) {
-  auto problem = actors::pending_file(path).replace_with(content);
+  auto problem = actors::pending_file(path).replace_with(content, actors::private_file_mode);
   if (!problem.empty()) return failure{std::move(problem)};
   return path;
 }

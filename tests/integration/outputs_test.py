@@ -4,6 +4,7 @@
 Usage: outputs_test.py STARLING SOURCE_FOLDER [UNITTEST OPTION]…
 """
 import json
+import os
 import pathlib
 import shutil
 import sys
@@ -39,6 +40,22 @@ class Outputs(Cli):
 
     def text(self, name):
         return (self.folder / name).read_text(encoding="utf-8")
+
+    def test_what_is_derived_from_rows_is_for_its_owner_only(self):
+        self.addCleanup(os.umask, os.umask(0o022))
+        self.call("config", "table.yaml", "--print", "-o", "printed.yaml")
+        self.call("program", "build", *GLM[2:5], "-o", "glm.onnx")
+        shared = set(self.files())
+        for name in "old.csv", "old.json":
+            self.write(name, "")
+        self.call("run", "table.yaml", "--report", "model", "--json", "old.json", "--set",
+                  "checkpoint.every=1", "--set", "checkpoint.path=saved")
+        self.call("predict", "model", "sites/west.csv", "-o", "old.csv", "--access-log=uses")
+        self.call("export", "model", "--format", "onnx", "-o", "model.onnx")
+        self.call(*GLM, "--report", "fitted", "--csv", "fitted.csv")
+        modes = {path: (self.folder / path).stat().st_mode & 0o777 for path in self.files()}
+        self.assertIn(pathlib.Path("saved"), modes)
+        self.assertEqual({path for path, mode in modes.items() if mode != 0o600}, shared)
 
     def test_an_output_that_is_an_input_is_rejected_and_nothing_changes(self):
         self.call("run", "table.yaml", "--report", "model")

@@ -12,13 +12,15 @@
 #include "actors/audit/manifest/directory_driver.hpp"
 #include "actors/system/durable_write_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
+#include "actors/system/private_file_driver.hpp"
 
 namespace starling::actors {
 
 namespace {
 
 std::string replace_file(const std::filesystem::path& path, std::string_view content) {
-  return pending_file(path, pending_file::reader::expected).replace_with(content);
+  return pending_file(path, pending_file::reader::expected)
+      .replace_with(content, private_file_mode);
 }
 
 }  // namespace
@@ -68,9 +70,9 @@ std::string log_file::mark_unfinished() const {
 std::string log_file::open(std::uint64_t kept_bytes, const std::string& backup_id) {
   const auto path = directory_ / audit_log_file;
   const auto heads = directory_ / tree_heads_file;
-  constexpr mode_t usual = 0666;
-  log_ = descriptor(
-      ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_NONBLOCK | O_CLOEXEC, usual));
+  make_private_file(path);
+  log_ = descriptor(::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_NONBLOCK | O_CLOEXEC,
+                           static_cast<mode_t>(private_file_mode)));
   if (!log_.open()) return why(path, "cannot be written");
   if (::flock(log_.number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
     return path.string() + ": another run is writing it";

@@ -15,6 +15,7 @@
 
 #include "actors/system/durable_write_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
+#include "actors/system/private_file_driver.hpp"
 
 namespace starling::actors {
 
@@ -61,10 +62,10 @@ directory_entry entry_of(const std::filesystem::directory_entry& found, const st
 
 /// Such a file grows after the manifest has been written.
 bool is_standard_stream(const std::filesystem::path& file) {
-  struct stat named {};
+  struct stat named{};
   if (::stat(file.c_str(), &named) != 0) return false;
   return std::ranges::any_of(std::array{STDOUT_FILENO, STDERR_FILENO}, [&](int stream) {
-    struct stat own {};
+    struct stat own{};
     return ::fstat(stream, &own) == 0 && own.st_dev == named.st_dev && own.st_ino == named.st_ino;
   });
 }
@@ -99,7 +100,8 @@ void add_subdirectory(manifest& to, const directory_entry& directory) {
 
 /// The pending manifest becomes the manifest in one step, so exactly one of them exists.
 std::string publish_manifest(const std::filesystem::path& directory, std::string_view text) {
-  auto problem = pending_file(directory / pending_manifest_file).replace_with(text);
+  auto problem =
+      pending_file(directory / pending_manifest_file).replace_with(text, private_file_mode);
   if (!problem.empty()) return problem;
   const auto target = directory / manifest_file;
   if (::rename((directory / pending_manifest_file).c_str(), target.c_str()) != 0) {
@@ -146,7 +148,7 @@ messages::result<std::vector<directory_entry>, std::string> list_directory(
 
 std::string read_pieces(const std::filesystem::path& file,
                         const std::function<void(std::string_view)>& use) {
-  struct stat found {};
+  struct stat found{};
   if (::stat(file.c_str(), &found) != 0) return std::generic_category().message(errno);
   if (!S_ISREG(found.st_mode)) return "it is not a regular file";
   const descriptor input(::open(file.c_str(), O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC));
@@ -193,8 +195,8 @@ std::string write_manifest(const std::filesystem::path& directory, const directo
                            const std::vector<std::string>& unlisted) {
   const auto cannot = (directory / manifest_file).string() + ": cannot be written: ";
   remove_abandoned_parts(directory / pending_manifest_file);
-  const auto entries = list_directory(
-      directory, [](const directory_entry&) { return false; }, manifest_files_max);
+  const auto entries =
+      list_directory(directory, [](const directory_entry&) { return false; }, manifest_files_max);
   if (!entries) return cannot + directory.string() + ": " + entries.error();
   manifest content{.host = signer.host, .one_time_key = signer.one_time};
   content.excluded.insert(unlisted.begin(), unlisted.end());

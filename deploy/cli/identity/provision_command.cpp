@@ -10,6 +10,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/system/pending_file_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
@@ -329,9 +330,9 @@ int provision_hosts(const provision_arguments& a) {
     return made.error().in_file ? exit_usage : exit_failed;
   }
   if (edits_file && !is_output_copy(a)) {
-    const auto written = write_whole(a.file, read->swarm_text);
-    if (!written) {
-      refuse(written.error());
+    const auto problem = actors::pending_file(a.file).replace_with(read->swarm_text);
+    if (!problem.empty()) {
+      refuse(problem);
       return exit_failed;
     }
   }

@@ -7,6 +7,7 @@
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/program/swarm/event_lines_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
@@ -147,9 +148,13 @@ int run_in_federation(const program_arguments& a, const std::string& bytes) {
 int build_program_file(const program_arguments& a) {
   check_program_output(a, "-o", a.output);
   const auto bytes = build_named_program(a.program, a.options);
-  write_program_output(*a.output, bytes);
-  if (a.output != "-")
-    write_program_output("-", "hash    " + programs::program_file_hash(bytes) + '\n');
+  if (a.output == "-") {
+    write_program_output("-", bytes);
+    return exit_success;
+  }
+  const auto problem = actors::pending_file(*a.output).replace_with(bytes);  // the sites read it
+  if (!problem.empty()) throw std::runtime_error(problem);
+  write_program_output("-", "hash    " + programs::program_file_hash(bytes) + '\n');
   return exit_success;
 }
 

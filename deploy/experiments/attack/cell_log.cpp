@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <system_error>
 
+#include "actors/system/private_file_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 
 namespace starling::deploy {
@@ -87,6 +88,7 @@ messages::result<cell_log, std::string> cell_log::open(const fs::path& directory
     if (error) return messages::failure{log.path_.string() + ": " + error.message()};
   }
   errno = 0;
+  actors::make_private_file(log.path_);
   log.out_.open(log.path_, std::ios::binary | std::ios::app);
   if (text.empty()) log.out_ << head << '\n' << std::flush;
   if (!log.out_) return messages::failure{log.path_.string() + ": " + last_error()};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/system/pending_file_driver.hpp"
+#include "actors/system/private_file_driver.hpp"
 #include "actors/system/state_file_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
@@ -145,7 +146,8 @@ std::string checkpoint_store::write(const actors::checkpoint& what) const try {
   if (!key_ && !what.state_rests.empty()) {
     actors::pending_file file(path_, actors::pending_file::reader::expected);
     const auto problem = file.write_pieces(
-        [&](const auto& take) { return stream_checkpoint(what, swarm_.now, names_, take, files); });
+        [&](const auto& take) { return stream_checkpoint(what, swarm_.now, names_, take, files); },
+        actors::private_file_mode);
     return problem.empty() ? file.publish(true) : problem;
   }
   if (auto problem = store_own_key(); !problem.empty()) return problem;
@@ -156,7 +158,8 @@ std::string checkpoint_store::write(const actors::checkpoint& what) const try {
            ": a sealed checkpoint above 4 GiB could not be read again; split the model, or do not "
            "seal it";
   if (!passphrase_.empty()) bytes = messages::with_salt(bytes, salt_);
-  return actors::pending_file(path_, actors::pending_file::reader::expected).replace_with(bytes);
+  return actors::pending_file(path_, actors::pending_file::reader::expected)
+      .replace_with(bytes, actors::private_file_mode);
 } catch (const std::bad_alloc&) {
   return path_.string() + ": there is not enough memory to write it";
 }

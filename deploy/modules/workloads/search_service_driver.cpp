@@ -14,6 +14,7 @@
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/system/durable_write_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
+#include "actors/system/private_file_driver.hpp"
 #include "actors/workloads/search/program_objective_driver.hpp"
 #include "actors/workloads/search/running_search_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
@@ -151,7 +152,8 @@ class search_service final : public run_service {
     if (!earlier_log_.empty() && equivalent(path, *state_.wishes.resume, missing))
       std::filesystem::remove(earlier_log_, missing);
     log_path_ = log_beside(path, digits);
-    log_ = actors::descriptor(::open(log_path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666));
+    actors::make_private_file(log_path_);
+    log_ = actors::descriptor(::open(log_path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
     if (!log_.open())
       throw invalid_swarm("checkpoint.path", actors::why(log_path_, "cannot be made"));
     ::flock(log_.number(), LOCK_EX | LOCK_NB);  // a file system may have no locks

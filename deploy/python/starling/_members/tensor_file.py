@@ -6,7 +6,7 @@ import json
 import os
 import pathlib
 import secrets
-from typing import Iterable, Mapping, NamedTuple
+from typing import BinaryIO, Iterable, Mapping, NamedTuple
 
 from starling import _native
 from starling._members import tensor_format
@@ -132,10 +132,15 @@ def _read_bytes(file: pathlib.Path) -> bytes:
     return data
 
 
+def create_private(path: pathlib.Path) -> BinaryIO:
+    """Opens a new file that only its owner may read."""
+    return open(path, "xb", opener=lambda name, flags: os.open(name, flags, 0o600))
+
+
 def _replace(path: pathlib.Path, pieces: Iterable[bytes | memoryview]) -> None:
     pending = path.with_name(f".{path.name}.{secrets.token_hex(4)}.part")
     try:
-        with open(pending, "xb") as file:
+        with create_private(pending) as file:
             file.writelines(pieces)
             file.flush()
             os.fsync(file.fileno())

@@ -10,6 +10,7 @@ from typing import Any, Mapping
 import numpy as np
 
 from starling import _native
+from starling._members.tensor_file import create_private
 from starling.client import Array
 from starling.programs._tables import check_format, native_table
 from starling.programs._values import unpack
@@ -91,7 +92,8 @@ class Results:
         if os.listdir(directory):
             raise FileExistsError(f"{os.fsdecode(directory)} is not empty; choose a new folder")
         for name, contents in files.items():
-            Path(directory, name).write_bytes(contents)
+            with create_private(Path(directory, name)) as file:
+                file.write(contents)
 
     def predict(self, table: Any, table_format: Mapping[str, Any] | None = None, *,
                 site: str = "", id: str = "") -> dict[str, Array]:

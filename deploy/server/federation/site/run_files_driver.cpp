@@ -2,6 +2,7 @@
 
 #include "actors/audit/decryption_driver.hpp"
 #include "actors/audit/encryption/sealed_records.hpp"
+#include "actors/system/private_file_driver.hpp"
 #include "messages/security/files/encrypted_input.hpp"
 
 namespace starling::deploy::federation {
@@ -29,6 +30,7 @@ growing_file::growing_file(const run_files& files, const std::string& name)
                          actors::sealed_stream_entry(
                              entries_++, fs::exists(path) ? files.read(name) : "", *cipher_));
   }
+  actors::make_private_file(path);
   out_.open(path, std::ios::app | std::ios::binary);
 }
 
