@@ -7,6 +7,7 @@
 #include "deploy/library/extension/installed_model.hpp"
 #include "deploy/library/model_choice.hpp"
 #include "deploy/library/saved_model_reader.hpp"
+#include "deploy/library/state/access_log_driver.hpp"
 #include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
@@ -84,12 +85,14 @@ void require_network(const optimizers::trained_model& model) {
 
 }  // namespace
 
-saved_model::saved_model(const std::filesystem::path& path) : model_(read_saved_model(path)) {}
+saved_model::saved_model(const std::filesystem::path& path)
+    : model_(read_saved_model(path)), access_log_(deploy::access_log_of_model(path)) {}
 
 saved_model::saved_model(const std::filesystem::path& path,
                          const std::shared_ptr<const optimizers::model>& own)
     : model_(value_of(deploy::read_chosen_model(
-          path, [&own](const std::string&, const optimizers::dataset&) { return own; }))) {}
+          path, [&own](const std::string&, const optimizers::dataset&) { return own; }))),
+      access_log_(deploy::access_log_of_model(path)) {}
 
 optimizers::predictions saved_model::predict(std::vector<float> examples,
                                              const std::string& site) const {
@@ -102,6 +105,7 @@ optimizers::predictions saved_model::predict(std::vector<float> examples,
   if (!factors) throw std::invalid_argument(factors.error());
   if (const auto why = optimizers::why_numbers_need_mapping(model_, site))
     throw std::invalid_argument(*why);
+  deploy::log_prediction(access_log_, "");
   optimizers::dataset all;
   all.features = inputs();
   all.targets.assign(examples.size() / inputs(), std::numeric_limits<float>::quiet_NaN());
@@ -123,6 +127,7 @@ optimizers::predictions saved_model::predict_file_with_reader(const std::filesys
                                                               reader_version reader,
                                                               const std::string& site) const {
   require_network(model_);
+  deploy::log_prediction(access_log_, file.string());
   auto read = value_of(optimizers::read_examples(
       model_, {.file = file.string(), .written = {.reader = reader}, .site = site}));
   auto predicted = optimizers::predict(model_, read.examples);

@@ -13,6 +13,9 @@
 namespace starling {
 
 /// A model that a run has left, to be asked about new examples. Thread-safe.
+///
+/// If the run has `compliance.log_access`, each prediction is first logged beside the run's folder,
+/// as by `starling predict`, and throws std::runtime_error if it cannot be.
 class saved_model {
  public:
   /// `path`: the folder of a report, a model file in it, a checkpoint, or an .onnx file. A kind of
@@ -26,6 +29,9 @@ class saved_model {
               const std::shared_ptr<const optimizers::model>& own);
   /// `model`: one that has been read already.
   saved_model(std::in_place_t, optimizers::trained_model model) : model_(std::move(model)) {}
+
+  /// Logs all predictions in this folder, whatever the run has asked for. Not thread-safe.
+  void log_access_in(const std::filesystem::path& folder) { access_log_ = absolute(folder); }
 
   /// Shape: examples × `inputs()`, one example after the other, as they were before unit factors
   /// and scaling; NaN is a missing number. `site`: the host whose unit factors apply; empty: the
@@ -54,6 +60,7 @@ class saved_model {
 
  private:
   optimizers::trained_model model_;
+  std::filesystem::path access_log_;  ///< Empty: nothing is logged.
 };
 
 }  // namespace starling

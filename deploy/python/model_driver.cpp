@@ -11,6 +11,7 @@
 #include "deploy/library/model_choice.hpp"
 #include "deploy/library/saved_model.hpp"
 #include "deploy/library/saved_model_reader.hpp"
+#include "deploy/library/state/access_log_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"
@@ -48,12 +49,13 @@ object load_model(const object& arguments) {
   return loaded;
 }
 
-/// Arguments: path. Returns what to read, and warnings.
+/// Arguments: path. Returns what to read, where to log its use, and warnings.
 object choose_model_file(const object& arguments) {
   const auto chosen = deploy::choose_model(arguments[0].as_text(), deploy::model_use::predict);
   if (!chosen) throw std::runtime_error(chosen.error());
   auto found = object::dict();
   found.set("path", chosen->path.string());
+  found.set("access_log", deploy::access_log_of_model(arguments[0].as_text()).string());
   found.set("warnings", printable_texts(chosen->warnings));
   found.set("remarks", printable_texts(chosen->remarks));
   return found;
@@ -66,6 +68,17 @@ object read_from_checkpoint(const object& arguments) {
   const auto bytes = optimizers::read_saved_file(path);
   if (!bytes) throw std::invalid_argument(bytes.error());
   return to_bytes(std::as_bytes(std::span(*bytes)));
+}
+
+/// Arguments: the log's folder, and the file of the examples or an empty text.
+object log_prediction(const object& arguments) {
+  const auto folder = arguments[0].as_text();
+  const auto file = arguments[1].as_text();
+  {
+    const gil_release unlocked;
+    deploy::log_prediction(folder, file);
+  }
+  return {};
 }
 
 /// Calls `compute` without the GIL, and returns its predictions as a dict.
@@ -168,6 +181,7 @@ PyMethodDef* model_functions() {
   static PyMethodDef functions[] = {function_entry<load_model>("load_model"),
                                     function_entry<choose_model_file>("choose_model"),
                                     function_entry<read_from_checkpoint>("read_from_checkpoint"),
+                                    function_entry<log_prediction>("log_prediction"),
                                     function_entry<predict>("predict"),
                                     function_entry<predict_file>("predict_file"),
                                     function_entry<predict_table>("predict_table"),

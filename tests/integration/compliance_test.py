@@ -176,7 +176,7 @@ class Access(Compliance):
         log = self.folder / "run.access" / LOG
         log.write_text(log.read_text().replace("predict", "load"))
         for _ in "changed", "deleted":
-            self.assertIn("it was altered", self.call("predict", "run", "canary.csv").stderr)
+            self.refused("predict", "run", "canary.csv", says="it was altered")
             self.assertEqual(self.status("run.access"), "altered")
             log.unlink(missing_ok=True)
 
@@ -190,10 +190,11 @@ class Access(Compliance):
         self.assertIn('"purpose":"load"', self.call(
             "decrypt", f"small.yaml.access/{LOG}", "--key=files.key", "-o", "/dev/stdout").stdout)
 
-    def test_a_use_that_cannot_be_logged_is_rejected_or_warned_of(self):
+    def test_a_use_that_cannot_be_logged_is_rejected(self):
         self.call("run", "plain.yaml", "--report", "run", "--set", "compliance.log_access=true")
         self.write("run.access", "")
-        self.assertIn("NOT logged", self.call("predict", "run", "canary.csv").stderr)
+        for command in "predict", "evaluate":
+            self.refused(command, "run", "canary.csv", says=("cannot be logged", "--access-log"))
         for folder, why in (("run.access", "cannot be created"), ("run", "holds other files")):
             self.refused("predict", "run", "canary.csv", "--access-log", folder, says=why)
         self.call("verify", "run")

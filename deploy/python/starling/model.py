@@ -28,6 +28,8 @@ class Model:
 
     Args:
         path: A run's `report` folder, a model file in it, a checkpoint, or an .onnx file.
+        access_log: The folder of a signed log, to which each prediction adds a record first.
+            Default if the run has `compliance.log_access`: its folder's path with `.access` added.
 
     Raises:
         RuntimeError: The file is missing, damaged or not a model. Or the folder is of a failed
@@ -35,8 +37,10 @@ class Model:
             instead. A file without a hash only gives a UserWarning.
     """
 
-    def __init__(self, path: str | os.PathLike[str]) -> None:
+    def __init__(self, path: str | os.PathLike[str], *,
+                 access_log: str | os.PathLike[str] | None = None) -> None:
         chosen = _native.choose_model(os.fspath(path))
+        self._access_log: str = os.path.abspath(access_log) if access_log else chosen["access_log"]
         self._path: str = chosen["path"]
         self._model: dict[str, Any] = {}
         self._tensors: dict[str, tensors.Tensor] = {}
@@ -110,7 +114,8 @@ class Model:
         Raises:
             ValueError: A column is missing or holds something else, an array has the wrong shape
                 or an infinite value, the file cannot be read, or the site is unknown.
-            RuntimeError: The file holds only the parameters of Python clients.
+            RuntimeError: The file holds only the parameters of Python clients, or the access log
+                cannot be written.
         """
         found = self._predict(examples, site, reader)
         if not found["classes"]:
@@ -188,6 +193,9 @@ class Model:
 
     def _predict(self, examples: Any, site: str, reader: int | None) -> _Prediction:
         handle = self._handle()
+        if self._access_log:
+            _native.log_prediction(self._access_log, os.fspath(examples) if isinstance(
+                examples, (str, os.PathLike)) else "")
         if isinstance(examples, (str, os.PathLike)):
             try:
                 found = _native.predict_file(handle, os.fspath(examples), site,
@@ -282,11 +290,14 @@ class Model:
         return dict(found, answers=nothing, probabilities=nothing, warnings=[], remarks=[])
 
 
-def load(path: str | os.PathLike[str]) -> Model:
+def load(path: str | os.PathLike[str], *,
+         access_log: str | os.PathLike[str] | None = None) -> Model:
     """Loads a saved model.
 
     Args:
         path: A run's `report` folder, a model file in it, a checkpoint, or an .onnx file.
+        access_log: The folder of a signed log, to which each prediction adds a record first.
+            Default if the run has `compliance.log_access`: its folder's path with `.access` added.
 
     Returns:
         `Model(path)`.
@@ -294,7 +305,7 @@ def load(path: str | os.PathLike[str]) -> Model:
     Raises:
         RuntimeError: The file is missing, damaged or not a model.
     """
-    return Model(path)
+    return Model(path, access_log=access_log)
 
 
 def _numbered_from_one(columns: list[tuple[Any, Any]]) -> list[tuple[Any, Any]]:

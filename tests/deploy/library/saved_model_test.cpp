@@ -48,3 +48,20 @@ TEST_CASE("a saved model says what is wrong with a file, and with numbers that a
   CHECK_THROWS_AS(static_cast<void>(line.predict_file(folder.path() / "none.csv")),
                   std::runtime_error);
 }
+
+TEST_CASE("a saved model logs each prediction if its run asks for that, or gives none") {
+  const support::scratch_folder folder;
+  std::filesystem::create_directory(folder.path() / "run");
+  const auto file = folder.write("run/line.safetensors", line_file());
+  static_cast<void>(folder.write("run/run.json", "{}"));
+  static_cast<void>(folder.write("run/swarm.yaml", "compliance: {log_access: true}"));
+  saved_model line(file);
+  const auto obstacle = folder.write("run.access", "");
+  CHECK_THROWS_AS(static_cast<void>(line.predict({1, 1})), std::runtime_error);
+  std::filesystem::remove(obstacle);
+  CHECK(line.predict({1, 1}).answers.size() == 1);
+  CHECK(folder.text("run.access/audit-log.jsonl").contains("examples in memory"));
+  line.log_access_in(folder.path() / "uses");
+  CHECK(line.predict_file(folder.write("rows.csv", "b,a\n1,1\n")).answers.size() == 1);
+  CHECK(folder.text("uses/audit-log.jsonl").contains("rows.csv"));
+}
