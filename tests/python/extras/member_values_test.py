@@ -9,8 +9,10 @@ import starling
 import torch
 import torchmetrics
 import transformers
+from starling._torch.module_state import ModuleState
 from starling.pytorch import Member
 from torch import nn
+from torch.distributed.algorithms._checkpoint.checkpoint_wrapper import checkpoint_wrapper
 from torch.utils.data import DataLoader, TensorDataset
 
 pytestmark = pytest.mark.filterwarnings("ignore")
@@ -179,6 +181,16 @@ def test_personal_layers_warn_of_batch_norm_that_a_name_misses():
 
     with pytest.warns(UserWarning, match=r"\['downsample'\] are shared"):
         star(strategy={"personal": ["bn"]}).train(member, rounds=1)
+
+
+@pytest.mark.parametrize("wrap", [checkpoint_wrapper, torch.compile])
+def test_a_wrapped_layer_keeps_its_type_for_personal_layers(wrap):
+    net = nn.Sequential(nn.BatchNorm1d(4), wrap(nn.Sequential(nn.Linear(4, 2), nn.BatchNorm1d(2))))
+    types = ModuleState(net, None, False).layer_types()
+    assert [classes[0] for name, classes in types.items() if name.endswith(".weight")] == [
+        "BatchNorm1d", "Linear", "BatchNorm1d"]
+    assert [classes[0] for name, classes in types.items() if name.endswith("running_var")] == [
+        "BatchNorm1d"] * 2
 
 
 def test_metrics_are_reported_by_site_and_arrays_are_summed():

@@ -214,10 +214,24 @@ class ModuleState(ModuleHooks):
         return self._hashes[name]
 
     def layer_types(self) -> dict[str, list[str]]:
+        """A layer is found by its tensor, because wrappers rename entries of the state_dict.
+
+        The name serves for an entry that a hook computes, and tells apart layers that share one.
+        """
         layers = {(prefix + name).rstrip("."): one for prefix, part in self._parts.items()
                   for name, one in part.named_modules(remove_duplicate=False)}
-        return {name: [one.__name__ for one in type(layers.get(name.rpartition(".")[0])).__mro__]
-                for name in self.shared}
+        owners: dict[Any, list[torch.nn.Module]] = {}
+        for layer in layers.values():
+            for tensor in (*layer.parameters(recurse=False), *layer.buffers(recurse=False)):
+                if not torch.nn.parameter.is_lazy(tensor) and tensor.layout == torch.strided:
+                    owners.setdefault(_identity(tensor), []).append(layer)
+        entries, types = self.entries(), {}
+        for name in self.shared:
+            named = layers.get(name.rpartition(".")[0])
+            holding = owners.get(_identity(entries[name]), [])
+            owner = holding[0] if holding and named not in holding else named
+            types[name] = [one.__name__ for one in type(owner).__mro__]
+        return types
 
     def library_files(self, adapters_only: bool) -> LibraryFiles:
         module: Any = self._module
