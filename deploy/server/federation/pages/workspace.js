@@ -49,14 +49,15 @@ function show(parts) {
 }
 
 function outcome(card, decisions) {
-  const texts = new Set(card.runs.map((run) => decisions[run]));
-  if (texts.size === 1 && !texts.has(undefined) && card.earlier !== [...texts][0]) {
-    return `This request was ${[...texts][0]}`;
+  const texts = card.runs.map((run) => decisions[run]);
+  if (texts.every(Boolean) && texts[0] !== card.earlier) {
+    const kinds = new Map(texts.map((text) => [text.split(" ")[0], text]));
+    return `This request was ${[...kinds.values()].join("; in part ")}`;
   }
   return "This request has changed or ended. What still waits has a new card below.";
 }
 
-// A card is drawn once and keeps its place, so that a click meets what was read. New ones come last.
+// A card is drawn once and keeps its place, so that a click meets what was read.
 function showRequests(requests, decisions) {
   const list = byId("part-requests");
   const waiting = new Map(requests.map((card) => [card.seen, card]));
@@ -75,7 +76,7 @@ function showRequests(requests, decisions) {
   }
 }
 
-// Scrolls so that the card or the control under the pointer stays there, whatever `draw` adds above.
+// Scrolls so that the card or control under the pointer stays there, whatever `draw` adds above.
 function holdingStill(draw) {
   const all = byId("workspace");
   const held = all.querySelector(".request:hover, details:hover");
