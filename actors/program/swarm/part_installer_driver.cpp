@@ -11,6 +11,7 @@
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/program/site/table_remarks.hpp"
+#include "actors/program/swarm/local_release_driver.hpp"
 #include "actors/program/swarm/masked_program.hpp"
 #include "optimizers/core/data/table_reader.hpp"
 #include "optimizers/datasets/columns/reader_comparison.hpp"
@@ -68,17 +69,6 @@ std::set<std::string> remarks_on_tables(const part& installed) {
   return remarks;
 }
 
-void visit_table(const optimizers::column_table& table, const actors::row_visitor& visit) {
-  std::vector<std::string> rows;
-  for (const auto& name : table.names()) {
-    const auto cells = table.texts(name);
-    if (!cells) continue;
-    rows.resize(std::max(rows.size(), cells->size()));
-    for (std::size_t i = 0; i < cells->size(); ++i) rows[i].append((*cells)[i]).push_back(',');
-  }
-  for (const auto& row : rows) visit(row);
-}
-
 /// It refers to `inputs`. `host.data` is the table that the site of a host reads.
 actors::data_identity identity_of_sites(const swarm_options& options,
                                         const actors::program_inputs& inputs,
@@ -87,14 +77,9 @@ actors::data_identity identity_of_sites(const swarm_options& options,
     return actors::identity_of_data(options, {}, host.name.empty() ? actors::ledger_host{} : host)
         .value_or(actors::identity_of_swarm(options));
   }
-  return {.visit_rows = [&inputs, name = host.name](const actors::row_visitor& visit) {
-    for (const auto& site : inputs.sites) {
-      if (!name.empty() && site.name != name) continue;
-      if (site.settings.table) visit_table(*site.settings.table, visit);
-      for (const auto& slot : site.settings.tables) visit_table(slot.second, visit);
-      if (site.settings.examples) actors::visit_examples(*site.settings.examples, visit);
-    }
-  }};
+  const auto own = std::ranges::find(inputs.sites, host.name, &local_site::name);
+  if (host.name.empty() || own == inputs.sites.end()) return identity_of_rows(inputs.sites);
+  return identity_of_rows(std::span(own, 1));
 }
 
 }  // namespace
@@ -321,7 +306,7 @@ std::string process_installer::charge_ledger() {
     if (!opened->remark.empty()) context_.on_remark(opened->remark, {});
     ledger = opened->store;
   }
-  const auto charged = ledger->charge({{1 / std::sqrt(charge_), 1, 1}, {1e6, 1e-5}});
+  const auto charged = ledger->charge(charge_of_release(charge_));
   if (!charged) return charged.error().message;
   charge_ = 0;
   const auto path = ledger->location();

@@ -6,6 +6,7 @@
 #include "actors/core/plan/swarm_options.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/program/swarm/event_lines_driver.hpp"
+#include "actors/program/swarm/local_release_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
@@ -191,6 +192,10 @@ int run_program_locally(const program_arguments& a) {
   if (!run) {
     report.release();
     reject_local_run(run.error());
+  }
+  if (const auto problem = programs::record_local_release(bytes, sites); !problem.empty()) {
+    report.release();
+    throw std::runtime_error(problem);
   }
   auto results = local_results(file, *run);
   if (results.options.contains("total-cell"))

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "actors/program/part/local_run.hpp"
+#include "actors/program/swarm/local_release_driver.hpp"
 #include "actors/program/swarm/program_plan.hpp"
 #include "deploy/programs/policy_file.hpp"
 #include "deploy/programs/results/program_review.hpp"
@@ -278,6 +279,8 @@ object program_run(const object& arguments) {
     return programs::run_locally(file, sites, options);
   }();
   if (!run) raise_local_run_error(run.error());
+  if (const auto problem = programs::record_local_release(file, sites); !problem.empty())
+    raise_from_programs("ProgramFailed", problem, "policy", programs::centre);
   return dict_of_local_run(programs::read_program(file), *std::move(run));
 }
 
