@@ -27,6 +27,8 @@ function(starling_example name)
   endif()
   add_test(NAME example_${name} COMMAND ${CMAKE_CURRENT_BINARY_DIR}/${name} ${arg_ARGUMENTS})
   set_tests_properties(example_${name} PROPERTIES LABELS example TIMEOUT 300 SKIP_RETURN_CODE 77
+    FIXTURES_REQUIRED state
+    ENVIRONMENT_MODIFICATION XDG_STATE_HOME=set:${PROJECT_BINARY_DIR}/test-state/${name}
     ENVIRONMENT "OPENBLAS_CORETYPE=HASWELL;OPENBLAS_NUM_THREADS=1")
 endfunction()
 

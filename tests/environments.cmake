@@ -18,6 +18,10 @@ function(starling_give_environments folder)
     set_property(TEST "${test}" DIRECTORY ${folder} APPEND PROPERTY FIXTURES_REQUIRED ${chosen})
     set_property(TEST "${test}" DIRECTORY ${folder} APPEND PROPERTY ENVIRONMENT_MODIFICATION
       PATH=path_list_prepend:${PROJECT_SOURCE_DIR}/build/environments/${chosen}/bin)
+    string(MD5 own "${test}")
+    set_property(TEST "${test}" DIRECTORY ${folder} APPEND PROPERTY FIXTURES_REQUIRED state)
+    set_property(TEST "${test}" DIRECTORY ${folder} APPEND PROPERTY ENVIRONMENT_MODIFICATION
+      XDG_STATE_HOME=set:${PROJECT_BINARY_DIR}/test-state/${own})
   endforeach()
   get_property(below DIRECTORY ${folder} PROPERTY SUBDIRECTORIES)
   foreach(next IN LISTS below)
@@ -35,3 +39,8 @@ foreach(environment IN LISTS environments)
     set_tests_properties(${name} PROPERTIES LABELS ${environment})
   endif()
 endforeach()
+
+# No test uses the user's state folder, or finds the privacy ledgers of another test or run.
+set(name "state: the folders of earlier tests are removed")
+add_test(NAME ${name} COMMAND ${CMAKE_COMMAND} -E rm -rf ${PROJECT_BINARY_DIR}/test-state)
+set_tests_properties(${name} PROPERTIES FIXTURES_SETUP state COST 1000)

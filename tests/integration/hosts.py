@@ -10,6 +10,8 @@ import subprocess
 import threading
 import time
 
+import state_folder  # noqa: F401  (sets XDG_STATE_HOME)
+
 SECONDS_MAX = 180
 BLAS_KERNEL = {"OPENBLAS_CORETYPE": "HASWELL"}
 

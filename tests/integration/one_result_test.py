@@ -294,8 +294,8 @@ class OneResult(unittest.TestCase):
         (self.folder / "alone.yaml").write_text(
             SWARM.replace("{host}", "b").replace("hosts:", ""), encoding="utf-8")
         self.call("run", "alone.yaml", *flags(*PRIVATE), "--report", "first")
-        self.call("run", "alone.yaml", *flags(*PRIVATE), "--start-from", "first",
-                  "--json", "second.json")
+        self.call("run", "alone.yaml", *flags(*PRIVATE, "privacy.ledger=other.ledger"),
+                  "--start-from", "first", "--json", "second.json")
         self.assertGreater(self.fleet.result("second")["privacy"]["epsilon"], 3.3)
 
     def test_a_stored_record_of_version_1_verifies(self):

@@ -9,14 +9,19 @@ import os
 import pathlib
 import random
 import re
+import shutil
+import stat
 import struct
 import subprocess
 import sys
 import tempfile
+import textwrap
 import unittest
+import unittest.mock
 import urllib.request
 
 import hosts
+import state_folder
 
 SCHEMA = """\
   classes: [well, ill]
@@ -97,9 +102,9 @@ class Privacy(unittest.TestCase):
         (self.folder / "a.csv").write_text(table(1))
         (self.folder / "b.csv").write_text(table(2))
 
-    def command(self, *words, status=0):
+    def command(self, *words, status=0, **variables):
         done = subprocess.run([self.starling, *words], cwd=self.folder, capture_output=True,
-                              text=True, env=hosts.clean_environment())
+                              text=True, env={**hosts.clean_environment(), **variables})
         self.assertEqual(done.returncode, status, done.stderr)
         return done.stdout + done.stderr
 
@@ -183,6 +188,7 @@ class Privacy(unittest.TestCase):
                 with self.subTest(topology=topology, limited=name):
                     for old in self.folder.glob("*.ledger"):
                         old.unlink()
+                    state_folder.forget_ledgers()
                     self.command("privacy", "ledger", "own.ledger", "--limit", "2",
                                  "--delta", "1e-5")
                     self.fleet.flags = {"a": [], "b": [], name: ["--ledger", "own.ledger"]}
@@ -204,6 +210,76 @@ class Privacy(unittest.TestCase):
         self.assertFalse((self.folder / "spent.ledger").exists())
         self.command(*run)
         self.assertIn("no room for a round", self.command(*run, status=2))
+
+    def write_alone(self, path="a.csv"):
+        (self.folder / "alone.yaml").write_text(
+            SWARM.replace("{host}.csv", path).replace("hosts:\n", ""))
+
+    def data_ledger(self, pattern="*.ledger"):
+        [file] = {one.resolve() for one in state_folder.ledgers().glob(pattern)}
+        return json.loads(self.command("privacy", "ledger", file, "--json")) | {"file": file}
+
+    def test_a_table_and_its_copy_have_one_budget_by_default(self):
+        self.write_alone()
+        self.command("describe", "alone.yaml")
+        self.command("run", "alone.yaml", *SEEDED)
+        self.assertEqual(list(state_folder.ledgers().glob("*.ledger")), [])
+        self.command("run", "alone.yaml")
+        spent = self.data_ledger()
+        self.assertAlmostEqual(spent["epsilon"], 3, delta=0.05)
+        self.assertEqual(stat.S_IMODE(state_folder.ledgers().stat().st_mode), 0o700)
+        said = self.command("run", "alone.yaml", status=2)
+        for words in "no room for a round", str(spent["file"]), "--limit", "privacy.ledger":
+            self.assertIn(words, said)
+        (self.folder / "copy.csv").write_text(table(1, "7,east,well"))
+        self.command("run", "alone.yaml", "--set=data.path=copy.csv", status=2)
+        self.assertEqual(self.data_ledger(), spent)
+        self.command("run", "alone.yaml", "--set=data.path=b.csv")
+        self.command("run", "alone.yaml", "--set=privacy.unit=member", "--set=topology.kind=star")
+
+    def test_a_run_without_a_writable_ledger_is_rejected_and_a_host_is_not(self):
+        self.write_alone()
+        unwritable = str(self.folder / "a.csv")
+        self.assertIn("privacy.ledger",
+                      self.command("run", "alone.yaml", status=2, XDG_STATE_HOME=unwritable))
+        with unittest.mock.patch.dict(os.environ, XDG_STATE_HOME=unwritable):
+            self.run_hosts()
+        self.assertAlmostEqual(self.ledger_epsilon(), 3, delta=0.05)
+
+    def test_hosts_with_new_keys_do_not_spend_the_budget_again(self):
+        (self.folder / "b.csv").write_text(table(1))  # equal tables do not charge each other
+        self.run_hosts()
+        self.assertEqual([self.fleet.result(name)["stopped_by"] for name in "ab"],
+                         ["rounds_done"] * 2)
+        spent = self.ledger_epsilon()
+        self.assertEqual(self.data_ledger("host-a/*.ledger")["epsilon"], spent)
+        for old in self.folder.glob("*.ledger*"):
+            shutil.rmtree(old) if old.is_dir() else old.unlink()
+        self.assertIn("no room for a round", self.command(*self.fleet.words("a")[1:], status=2))
+
+    def test_a_sweep_states_its_total_first_and_records_all_runs(self):
+        self.write_alone()
+        sweep = "sweep", "alone.yaml", "--over", "strategy.learning_rate=0.1,0.2,0.3", "--jobs=2"
+        said = self.command(*sweep)
+        stated = float(re.search(r"3 private runs, .* epsilon (\S+) (?s:.*)run 1/3", said)[1])
+        spent = self.data_ledger()
+        self.assertEqual([one["steps"] for one in spent["entries"] if one["sample_rate"] < 1], [36])
+        self.assertAlmostEqual(stated, spent["epsilon"], delta=0.011)  # rounded up
+        self.assertIn("no room for a round", self.command(*sweep, status=1))
+        self.command("privacy", "ledger", spent["file"], "--limit", "6.2", "--delta", "1e-5")
+        self.command(*sweep, status=1)
+        self.assertTrue(spent["epsilon"] < self.data_ledger()["epsilon"] <= 6.2)
+
+    def test_an_attack_grid_records_all_its_cells(self):
+        swarm = SWARM.replace("{host}", "a").replace("hosts:\n", "")
+        (self.folder / "grid.yaml").write_text(
+            "swarm:\n" + textwrap.indent(swarm, "  ") + "byzantine: 0\nseeds: [1, 2]\n"
+            "rules: [{name: mean, rule: mean}]\nattacks: [{name: none, count: 0}]\n"
+            "partitions: [{name: iid, kind: iid}]\naverage_last: 1\n")
+        self.assertIn("after 2 private runs", self.command("attack", "grid.yaml", "--out", "out"))
+        entries = self.data_ledger()["entries"]
+        self.assertEqual([one["steps"] for one in entries if one["sample_rate"] < 1], [24])
+        self.assertFalse((self.folder / "out/ledgers-before").exists())
 
     def test_a_table_without_a_schema_gets_a_template(self):
         self.fleet.write(SWARM.replace(SCHEMA, ""))

@@ -12,6 +12,7 @@ import tempfile
 import unittest
 
 import hosts
+import state_folder
 
 SMALL = """\
 swarm: {name: secure, nodes: NODES, seed: 7}
@@ -49,6 +50,7 @@ class Case(unittest.TestCase):
         return done.stdout
 
     def in_one_process(self, *words):
+        state_folder.forget_ledgers()
         return json.loads(self.call("run", "swarm.yaml", "--quiet", "--json", "-", *words))
 
     def assert_all_end_well(self, fleet, *names):

@@ -3,8 +3,12 @@ import os
 import pathlib
 import sys
 
+import pytest
+
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "integration")]
+
+import state_folder  # noqa: E402
 
 os.environ.setdefault("STARLING_PROGRAM", str(HERE.parents[1] / "build/quick/bin/starling"))
 # No library reports on its use.
@@ -15,3 +19,8 @@ os.environ.update(FLWR_TELEMETRY_ENABLED="0", FLWR_DISABLE_UPDATE_CHECK="1",
 if "PYTHONPATH" in os.environ:
     paths = os.environ["PYTHONPATH"].split(os.pathsep)
     os.environ["PYTHONPATH"] = os.pathsep.join(map(os.path.abspath, paths))
+
+
+@pytest.fixture(autouse=True)
+def no_earlier_ledgers():
+    state_folder.forget_ledgers()

@@ -56,9 +56,10 @@ def privacy():
 
     def with_starling(*parts):
         began = time.perf_counter()
-        result = starling.Swarm(nodes=1, strategy={"local_epochs": 1}, privacy={
-            "epsilon": 3, "delta": 1e-5, "clip": 1, "sample_rate": BATCH / len(train)}
-        ).train(Member(*parts), rounds=EPOCHS)
+        with tempfile.TemporaryDirectory() as folder:
+            result = starling.Swarm(nodes=1, strategy={"local_epochs": 1}, privacy={
+                "epsilon": 3, "delta": 1e-5, "clip": 1, "sample_rate": BATCH / len(train),
+                "ledger": f"{folder}/ledger"}).train(Member(*parts), rounds=EPOCHS)
         return (time.perf_counter() - began, result.state_dict(),
                 result.figures["privacy"]["noise_multiplier"])
 

@@ -8,10 +8,12 @@ Usage: accuracy.py STARLING MNIST_FOLDER [--seeds N] [--only WORD]
 """
 import argparse
 import json
+import os
 import pathlib
 import statistics
 import subprocess
 import sys
+import tempfile
 from typing import Any
 
 # Name, nodes, epsilon, learning rate, target in per cent.
@@ -33,7 +35,9 @@ def swarm(mnist: pathlib.Path, nodes: int, epsilon: float, rate: float, seed: in
 
 
 def result_of(command: list[str], file: str) -> Any:
-    done = subprocess.run(command, input=file, capture_output=True, text=True, check=False)
+    with tempfile.TemporaryDirectory() as state:  # MNIST is public, so no ledger need last
+        done = subprocess.run(command, input=file, capture_output=True, text=True, check=False,
+                              env={**os.environ, "XDG_STATE_HOME": state})
     if not done.stdout:  # an audit that refutes the claim exits with 1, and prints its result
         sys.exit(done.stderr)
     return json.loads(done.stdout)

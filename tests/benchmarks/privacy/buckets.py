@@ -8,6 +8,7 @@ Usage: buckets.py STARLING MNIST_FOLDER [--seeds N] [--only WORD]
 import argparse
 import dataclasses
 import json
+import os
 import pathlib
 import statistics
 import subprocess
@@ -84,7 +85,8 @@ def accuracy(starling: str, mnist: pathlib.Path, settings: Settings, seed: int) 
         file = pathlib.Path(folder) / "swarm.yaml"
         file.write_text(json.dumps(swarm), encoding="utf-8")
         done = subprocess.run([starling, "run", str(file), "--quiet", "--json", "-"],
-                              capture_output=True, text=True, check=False)
+                              capture_output=True, text=True, check=False,
+                              env={**os.environ, "XDG_STATE_HOME": folder})  # a new ledger
     if done.returncode != 0:
         sys.exit(done.stderr)
     return 100 * float(json.loads(done.stdout)["accuracy"])

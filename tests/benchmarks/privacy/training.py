@@ -9,6 +9,7 @@ PYTHON has the packages of opacus.txt.
 import argparse
 import dataclasses
 import json
+import os
 import pathlib
 import random
 import statistics
@@ -49,7 +50,9 @@ def write_random_images(folder: pathlib.Path) -> None:
 
 
 def result_of(command: list[str], stdin: str = "") -> Any:
-    done = subprocess.run(command, input=stdin, capture_output=True, text=True, check=False)
+    with tempfile.TemporaryDirectory() as state:  # each run has a new ledger
+        done = subprocess.run(command, input=stdin, capture_output=True, text=True, check=False,
+                              env={**os.environ, "XDG_STATE_HOME": state})
     if done.returncode != 0:
         sys.exit(done.stderr)
     return json.loads(done.stdout)

@@ -24,7 +24,7 @@ def run(script, *settings):
              *(f"--set={one}" for one in settings)] if settings else [sys.executable, HERE / script]
     subprocess.run(words, check=True, capture_output=True, env={
         **os.environ, "STAMPS": str(stamps), "OMP_NUM_THREADS": "1",
-        "STARLING_INTERPRETER": sys.executable})
+        "STARLING_INTERPRETER": sys.executable, "XDG_STATE_HOME": os.getcwd()})
     return [float(one) for one in stamps.read_text().split()]
 
 

@@ -4,7 +4,9 @@
 Usage: no_guess_test.py STARLING [UNITTEST OPTION]…
 """
 import json
+import os
 import statistics
+import unittest.mock
 import zipfile
 
 from command_test import ARMS, CURVES, LOGISTIC, Patients
@@ -152,6 +154,7 @@ class Disclosure(Patients):
         self.call(*show, *STANDARD)
 
     def test_private_sums_have_their_noise_and_a_ledger(self):
+        self.enterContext(unittest.mock.patch.dict(os.environ, XDG_STATE_HOME=str(self.folder)))
         words = ("summary", "--columns", "age,id", "--bounds", "age=30,60", "--epsilon", 50,
                  "--breaks", "id=1:299:1", "--where", "is.na(id) | log(id) > 0")
         self.change(id=lambda row: row["id"] if row["age"] < 60 else "")
@@ -167,6 +170,16 @@ class Disclosure(Patients):
         self.call("privacy", "ledger", "spent", "--limit", 60, "--delta", 1e-5)
         self.call("run", "swarm.yaml")
         self.assertIn("would exceed", self.call("run", "swarm.yaml", status=1).stderr)
+        # The first call was charged to the ledger of the rows, which a swarm file finds too.
+        (self.folder / "swarm.yaml").write_text(
+            "program: {file: study.onnx, policy: standard}\ndata: {kind: csv, path: sites}\n")
+        self.assertIn("continues that ledger", self.call("run", "swarm.yaml").stderr)
+        [ledger] = {one.resolve() for one in self.folder.glob("starling/ledgers/*.ledger")}
+        spent = json.loads(self.call("privacy", "ledger", ledger, "--json").stdout)
+        self.assertEqual(sum(one["steps"] for one in spent["entries"]), 2)
+        self.call("privacy", "ledger", ledger, "--limit", 60, "--delta", 1e-5)
+        self.assertIn("would exceed",
+                      self.call("program", "run", *words, "--data", "sites", status=1).stderr)
 
 
 if __name__ == "__main__":

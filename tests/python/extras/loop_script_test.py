@@ -4,6 +4,7 @@ import json
 
 import pytest
 import starling
+import state_folder
 import torch
 from script_runs import Folder, distance, processes_in
 from starling.pytorch import Member
@@ -132,6 +133,7 @@ def test_the_private_steps_before_a_crash_stay_charged(folder):
              "privacy.noise_multiplier=2", "--config=dies_in=2")
     assert folder.run(*flags, "privacy.epsilon=50")["privacy"]["steps"] == 4 * 3 + 3
     (folder.path / "died").unlink()
+    state_folder.forget_ledgers()
     bounded = folder.run(*flags[:3], flags[-1], "privacy.epsilon=3")
     assert bounded["restarts"] == 1 and bounded["privacy"]["epsilon"] <= 3
 

@@ -5,6 +5,7 @@ import numpy as np
 import opacus
 import pytest
 import scipy.stats
+import state_folder
 import torch
 from hugging_face_member_test import with_lora
 from members import mesh
@@ -25,6 +26,7 @@ def member(make, rows, collate=None, **options):
 
 
 def trained(one, steps=1, **privacy):
+    state_folder.forget_ledgers()
     result = mesh(1, privacy={**ONE_STEP, **privacy},
                   strategy={"local_steps": steps}).train(one, rounds=1)
     assert math.isnan(result.history[0]["train_loss"])

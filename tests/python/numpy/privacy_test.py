@@ -66,3 +66,23 @@ def test_a_clients_own_epsilon_does_not_replace_the_runs():
     last = swarm.train(Claiming, rounds=2, virtual_time=True).history[-1]
     assert last["epsilon"] > 7.9
     assert last["metric_epsilon"] == 0
+
+
+def test_clients_have_one_budget_for_each_folder_and_swarm_name(tmp_path, monkeypatch):
+    def train(name):
+        swarm = starling.Swarm(swarm={"name": name, "nodes": 2}, topology={"kind": "star"},
+                               privacy={"epsilon": 8, "unit": "member"})
+        return swarm.train(Client, rounds=2, virtual_time=True)
+
+    train("first")
+    with pytest.raises(ValueError, match="no room for a round"):
+        train("first")
+    train("second")
+    monkeypatch.chdir(tmp_path)
+    train("first")
+
+
+def test_built_in_data_have_no_ledger():
+    swarm = starling.Swarm(nodes=2, model={"layers": [16, 10]}, data={"samples": 400, "side": 4},
+                           topology={"kind": "star"}, privacy={"epsilon": 3})
+    assert [swarm.train(rounds=2, virtual_time=True).figures["rounds"] for _ in range(2)] == [2, 2]

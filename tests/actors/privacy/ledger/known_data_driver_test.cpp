@@ -27,3 +27,21 @@ TEST_CASE("known data: a ledger follows renamed data and a renamed key, and no o
   std::filesystem::remove(folder / "north.key");
   CHECK(earlier_steps("renamed", "june.csv", 50, 1400) == 2);
 }
+
+TEST_CASE("known data: rows in memory find their ledger in any order, for each unit") {
+  const actors::passing_folder scratch;
+  const auto earlier_steps = [&](int first, int step, optimizers::ledger_unit unit = {}) {
+    const auto visit_rows = [=](const actors::row_visitor& visit) {
+      for (int i = 0; i < 1000; ++i) visit("patient " + std::to_string(first + step * i));
+    };
+    const auto found =
+        actors::find_data_ledger(scratch.path() / "ledgers", {.visit_rows = visit_rows}, unit);
+    actors::ledger_file ledger(found.value().path);
+    return ledger.charge({{10, 1, 1}, {100, 1e-5}, unit}).value().entries[0].steps - 1;
+  };
+  CHECK(earlier_steps(0, 1) == 0);
+  CHECK(earlier_steps(999, -1) == 1);
+  CHECK(earlier_steps(100, 1) == 2);
+  CHECK(earlier_steps(5000, 1) == 0);
+  CHECK(earlier_steps(0, 1, optimizers::ledger_unit::member) == 0);
+}
