@@ -9,6 +9,7 @@
 
 #include "actors/core/reports/program_outcome.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
+#include "actors/program/swarm/empty_sites.hpp"
 #include "actors/program/swarm/program_inputs.hpp"
 #include "actors/program/swarm/program_plan.hpp"
 #include "deploy/config/key.hpp"
@@ -132,6 +133,7 @@ std::shared_ptr<prometheus::Collectable> install_program(actors::plan& run,
 std::vector<std::string> present_program(report_input& report) {
   auto& result = report.result;
   auto outcome = *result.program;
+  const auto empty_sites = programs::extract_empty_sites(outcome.outputs);
   programs::program_results results;
   programs::program_outputs outputs{outcome.outputs, outcome.sites};
   for (const auto& site : outcome.sites_here) {
@@ -152,6 +154,7 @@ std::vector<std::string> present_program(report_input& report) {
     const bool rounded = outcome.noise > 0 && programs::origin_of(file).name == "crosstab";
     results = rounded ? noisy_crosstab(file, outputs, outcome.noise)
                       : programs::results_of(file, outputs);
+    programs::discount_empty_sites(empty_sites, outcome.sites.size(), results);
     programs::store_factors(outcome.factors, results);
     programs::store_reader(outcome.reader, results);
   } catch (const std::invalid_argument& error) {

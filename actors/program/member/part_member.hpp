@@ -71,6 +71,8 @@ class member_host {
   [[nodiscard]] virtual std::optional<stop_cause> accept_reader(reader_version) {
     return std::nullopt;
   }
+  /// At the centre, before the run begins: by data slot, how many sites have no row in it.
+  virtual void count_empty_sites(const std::map<std::string, std::size_t>& /*sites*/) {}
   /// A site is about to run its part.
   [[nodiscard]] virtual std::string use_approval() = 0;
   [[nodiscard]] virtual bool logs() const = 0;

@@ -84,6 +84,11 @@ bool part_member::on(node_id from, const file_item& file) {
 void part_member::send_ready() {
   ready_item ready{.reader = host_->table_reader()};
   for (const auto& cut : saved_.cuts) ready.cuts.push_back(cut.first);
+  for (const auto& [slot, table] : part_->tables()) {
+    // No list of an item is longer.
+    if (table.rows == 0 && !table.is_private && ready.empty_slots.size() < masked_sites_max)
+      ready.empty_slots.push_back(slot);
+  }
   if (terms_->masked) {
     const messages::agreement_seed seed(host_->fresh_entropy().bytes());
     ready.keys.push_back(masks_.emplace(*run_, me_.value, seed, host_->signer()).own_key());
@@ -108,13 +113,17 @@ void part_member::begin_all() {
     });
     if (common && begin.cuts.empty()) begin.cuts.push_back(cut.first);
   }
+  std::map<std::string, std::size_t> empty_sites;
   for (const auto& site : ready_) {
     const auto& ready = site.second;
+    for (const auto& slot : std::set(ready.empty_slots.begin(), ready.empty_slots.end()))
+      ++empty_sites[slot];
     if (begin.cuts.empty() && !ready.cuts.empty()) return fail(no_common_checkpoint);
     begin.keys.insert(begin.keys.end(), ready.keys.begin(), ready.keys.end());
     if (ready.reader != begin.reader) begin.reader = reader_version::unspecified;
   }
   if (const auto conflict = host_->accept_reader(begin.reader)) return fail(*conflict);
+  host_->count_empty_sites(empty_sites);
   begin_from(begin.cuts);
   send_to_sites(begin);
 }

@@ -279,7 +279,8 @@ class part_installer {
                                                      loaded.remarks,
                                                      source->excluded_lines(),
                                                      source->incomplete_lines(),
-                                                     loaded.causes};
+                                                     loaded.causes,
+                                                     source->is_private()};
         for (const auto& [text, why] : state_->mismatches)
           read.remarks.push_back(attributed(read.causes, why, text));
         state_->rows = std::max(state_->rows, static_cast<std::int64_t>(loaded.rows));

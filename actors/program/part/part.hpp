@@ -58,7 +58,8 @@ struct table_summary {
   std::vector<std::uint64_t> excluded_lines{};  ///< By the filter.
   /// The dropped rows, by the first column that each lacks.
   std::map<std::string, std::vector<std::uint64_t>> incomplete_lines{};
-  attributions causes{};  ///< Of `remarks`.
+  attributions causes{};    ///< Of `remarks`.
+  bool is_private = false;  ///< It is read only with noise, so not even `rows` may leave.
 };
 
 /// Gives the next value of an `event`, or none if there is none yet. It must not block a swarm.

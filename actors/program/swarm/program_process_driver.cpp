@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "actors/core/reports/program_outcome.hpp"
+#include "actors/program/swarm/empty_sites.hpp"
 #include "actors/program/swarm/event_lines_driver.hpp"
 #include "actors/program/swarm/part_installer_driver.hpp"
 #include "messages/security/stream/fresh_key_driver.hpp"
@@ -75,6 +76,7 @@ class program_process final : public actors::program_run,
           {place_of(site), totals_[site.value].numbers_sent, outputs_of(site)});
     }
     outcome.outputs = outputs_of(centre_member());
+    if (finished_) store_empty_sites(empty_sites_, outcome.outputs);
     for (const auto& site : installer_.sites()) {
       auto& factors = outcome.factors[site.name];
       for (const auto& column : site.table.columns) factors[column.name] = column.factor;
@@ -122,6 +124,10 @@ class program_process final : public actors::program_run,
     };
     return stop_cause{why(optimizers::column_or_table(*column)), why("its table"),
                       optimizers::unknown_reader_cause()};
+  }
+  void count_empty_sites(const empty_sites& counts) override {
+    const std::scoped_lock lock(mutex_);
+    empty_sites_ = counts;
   }
   std::string use_approval() override {
     const std::scoped_lock lock(mutex_);
@@ -245,7 +251,7 @@ class program_process final : public actors::program_run,
   }
 
   [[nodiscard]] prometheus::MetricFamily counter(
-      const char* name, const char* help, std::atomic<std::uint64_t> member_totals::*total) const {
+      const char* name, const char* help, std::atomic<std::uint64_t> member_totals::* total) const {
     prometheus::MetricFamily family{name, help, prometheus::MetricType::Counter, {}};
     for (const auto& entry : waiting_) {
       auto& metric = family.metric.emplace_back();
@@ -273,6 +279,7 @@ class program_process final : public actors::program_run,
   std::map<node_id, part_member::start_state> waiting_;
   std::map<node_id, std::map<std::string, tensor>> outputs_;
   program_outcome outcome_;
+  empty_sites empty_sites_;
   bool finished_ = false;
   std::string stop_reason_;
   attribution stop_cause_;

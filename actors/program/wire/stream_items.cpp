@@ -34,9 +34,27 @@ struct item_with_reader {
 };
 using numbered_item_with_reader = std::pair<std::uint64_t, item_with_reader>;
 
+/// `ready` with both of its optional fields.
+struct ready_with_slots {
+  std::vector<cut_id> cuts{};
+  std::vector<signed_mask_key> keys{};
+  std::uint8_t reader = 0;
+  std::vector<std::string> empty_slots{};
+
+  [[maybe_unused]] static constexpr auto name = "with_slots";
+  static constexpr auto fields(auto& self) {
+    return std::tie(self.cuts, self.keys, self.reader, self.empty_slots);
+  }
+};
+using numbered_ready_with_slots = std::pair<std::uint64_t, ready_with_slots>;
+
 }  // namespace
 
 std::vector<std::byte> encode_item(const stream_item& item) {
+  if (const auto* one = std::get_if<ready_item>(&item); one != nullptr && !one->empty_slots.empty())
+    return encoded_or_empty(numbered_ready_with_slots{
+        item.index(),
+        {one->cuts, one->keys, static_cast<std::uint8_t>(one->reader), one->empty_slots}});
   return std::visit(
       [&item](const auto& one) {
         if constexpr (requires { one.reader; }) {
@@ -66,7 +84,11 @@ std::optional<stream_item> decode_item(std::span<const std::byte> bytes) {
     const auto told = longer ? reader_version{longer->second.reader} : reader_version::unspecified;
     return told <= reader_version::v3 ? told : reader_version::unspecified;
   };
-  if (auto* ready = std::get_if<ready_item>(&*item)) ready->reader = reader();
+  if (auto* ready = std::get_if<ready_item>(&*item)) {
+    ready->reader = reader();
+    if (auto longer = decoded_or_none<numbered_ready_with_slots>(bytes, limits))
+      ready->empty_slots = std::move(longer->second.empty_slots);
+  }
   if (auto* begin = std::get_if<begin_item>(&*item)) begin->reader = reader();
   return item;
 }

@@ -50,7 +50,9 @@ struct offer_item {
 struct ready_item {
   std::vector<cut_id> cuts{};           ///< From which it can resume; none: it starts afresh.
   std::vector<signed_mask_key> keys{};  ///< One with secure aggregation, else none.
-  reader_version reader{};              ///< Of its table. An optional last field.
+  reader_version reader{};              ///< Of its table. An optional field.
+  /// The data slots that have no row, without those that are read with noise. Optional too.
+  std::vector<std::string> empty_slots{};
 
   static constexpr auto name = "ready";
   static constexpr auto fields(auto& self) { return std::tie(self.cuts, self.keys); }

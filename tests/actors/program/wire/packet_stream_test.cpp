@@ -96,6 +96,12 @@ TEST_CASE("the bytes of stream items are those of docs/protocols/programs.md") {
   CHECK(hex(with_reader) == "920193909001");
   CHECK(std::get<ready_item>(*decode_item(encode_item(with_reader))).reader ==
         starling::reader_version::v1);
+  const stream_item without_rows =
+      ready_item{.reader = starling::reader_version::v1, .empty_slots = {"a"}};
+  CHECK(hex(without_rows) == "92019490900191a161");
+  const auto decoded = std::get<ready_item>(*decode_item(encode_item(without_rows)));
+  CHECK(decoded.reader == starling::reader_version::v1);
+  CHECK(decoded.empty_slots == std::vector<std::string>{"a"});
   CHECK(hex(stream_item(file_item{})) == "920391c400");
   CHECK(hex(stream_item(round_item{3, true})) == "92069203c3");
   CHECK(hex(stream_item(done_item{3})) == "92079103");
