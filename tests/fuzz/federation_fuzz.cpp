@@ -79,7 +79,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     site.members.projects[plan.project].set_member(plan.researcher, true, 1);
     site.members.members[plan.researcher] = {plan.signer, "researcher"};
     for (const auto& [name, peer] : plan.peers) site.members.members[name] = {peer, "site"};
-    fed::review_plan(plan, site, [&] { return plan.nonce; });
+    fed::review_plan(plan, site, {.files = [&] { return plan.nonce; }});
     const auto options = fed::options_of(plan);
     if (!options.privacy.ledger.empty() || !options.checkpoint.path.empty() ||
         std::holds_alternative<strategy::process>(options.strategy))

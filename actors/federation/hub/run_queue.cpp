@@ -210,7 +210,12 @@ void run_queue::try_start(run_record& run, std::map<std::string, std::size_t>& b
   if (run.sites().size() - denied.size() < run.plan.minimum &&
       (is_answered || run.order.sites.empty()))
     return run.enter(end, explain(run, denied));
-  bool must_wait = willing.size() < run.plan.minimum || !is_answered;
+  // A check needs only one site, but is meant to answer for each that is willing.
+  const bool awaits_steward =
+      run.plan.kind == run_kind::check && std::ranges::any_of(awaited, [&](const auto& site) {
+        return run.statuses.contains(site) && !run.statuses.at(site).is_obstructed;
+      });
+  bool must_wait = willing.size() < run.plan.minimum || !is_answered || awaits_steward;
   const bool lacks_first =
       !must_wait && !run.order.sites.empty() && willing.front() != run.sites().front();
   if (lacks_first && can_go_on_with(run, willing) && has_stalled(run, now)) {

@@ -116,7 +116,7 @@ site_event simulated_federation::review(const simulated_site& site,
 
 void simulated_federation::send(simulated_site& site, const site_effects::send& message) {
   auto text =
-      on_the_wire(site.unrecorded.empty() ? message.message : without_figures(message.message));
+      released_form(site.unrecorded.empty() ? message.message : without_figures(message.message));
   if (const auto* status = std::get_if<run_status>(&message.message)) {
     // The loss of a simulated round is its number of rows.
     const bool is_hidden = std::ranges::all_of(

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 
 #include "actors/federation/site/score_gate.hpp"
 #include "actors/federation/site/site_findings.hpp"
@@ -30,11 +31,11 @@ struct release_rule {
 };
 
 using terms_ref = const release_terms&;
-constexpr std::array<release_rule, 17> release_rules{{
+constexpr std::array<release_rule, 19> release_rules{{
     {release::model, trains, "this site's final model, if at least SITES sites have contributed"},
     {release::description,
      [](terms_ref t) { return t.kind == run_kind::training && !t.is_private; },
-     "its columns' names, types and scaling, their categories of at least CELL rows, and the "
+     "its columns' names, types and scaling, their categories of at least PEOPLE people, and the "
      "number of rows of all sites"},
     {release::tables, [](terms_ref t) { return t.kind == run_kind::statistics; },
      "from the first site, the results to which at least SITES sites have contributed"},
@@ -57,6 +58,11 @@ constexpr std::array<release_rule, 17> release_rules{{
      "counts of rows by class, answer and predicted risk, or the sum of errors, with noise"},
     {release::masks, [](terms_ref t) { return t.is_masked; },
      "those counts are masked, so that only their sum over all sites can be read"},
+    {release::header_findings, [](terms_ref t) { return t.kind == run_kind::check; },
+     "for each variable, whether the table has it, and in the declared unit"},
+    {release::cell_findings, [](terms_ref t) { return t.compares_cells; },
+     "whether at least CELL rows differ from its declared type, levels or range; repeated checks "
+     "with other ranges can locate a value"},
     {release::provenance, [](terms_ref) { return true; },
      "times, versions, a digest that shows whether the data has changed, and the head of this "
      "site's record"},
@@ -165,6 +171,36 @@ bool release_sums(const summed_arrays& sums, const release_terms& terms, site_re
   return into.sums.size() == sums.size();
 }
 
+struct classified_fields {
+  sent_object object;
+  field_source source;
+  std::string_view fields;  ///< With spaces between them.
+};
+
+constexpr auto sent_fields = std::to_array<classified_fields>({
+    {sent_object::message, field_source::administration,
+     "roster unmerged spending offer status finished others deleted recovered plan receipt "
+     "request"},
+    {sent_object::offer, field_source::administration,
+     "datasets parallel_runs protocol version projects record_head"},
+    {sent_object::offer, field_source::catalogue, "catalogue"},
+    {sent_object::status, field_source::administration,
+     "id attempt state reason approval stop denial is_obstructed"},
+    {sent_object::status, field_source::approved_run,
+     "result round curve phases slowest cause notes"},
+    {sent_object::result, field_source::administration, "plan sites left factors record_head"},
+    {sent_object::result, field_source::approved_run,
+     "files figures curve notes record warnings sums scores provenance"},
+});
+
+json classified_part(sent_object object, const json& all) {
+  auto kept = json::object();
+  for (const auto& one : all.items()) {
+    if (source_of(object, one.key())) kept[one.key()] = one.value();
+  }
+  return kept;
+}
+
 }  // namespace
 
 bool may_leave(release what, const release_terms& terms) {
@@ -177,8 +213,9 @@ std::string release_statement(const release_terms& terms) {
   for (const auto& rule : release_rules) {
     if (rule.applies(terms)) text.append("- ").append(rule.words) += '\n';
   }
-  for (const auto& [mark, count] :
-       {std::pair{std::string_view("CELL"), terms.smallest_cell}, {"SITES", terms.minimum_sites}}) {
+  for (const auto& [mark, count] : {std::pair{std::string_view("CELL"), terms.smallest_cell},
+                                    {"SITES", terms.minimum_sites},
+                                    {"PEOPLE", terms.people.value_or(terms.smallest_cell)}}) {
     for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark))
       text.replace(at, mark.size(), std::to_string(count));
   }
@@ -283,6 +320,29 @@ programs::program_results release_tables(programs::program_results results,
     for (auto& line : programs::warnings_in_study(one)) results.warnings.push_back(std::move(line));
   }
   return results;
+}
+
+std::optional<field_source> source_of(sent_object object, std::string_view field) {
+  for (const auto& row : sent_fields) {
+    for (const auto word : std::views::split(row.fields, ' ')) {
+      if (row.object == object && std::string_view(word) == field) return row.source;
+    }
+  }
+  return std::nullopt;
+}
+
+json released_form(const site_message& message) {
+  auto form = classified_part(sent_object::message, on_the_wire(message));
+  for (const auto& [key, object] : {std::pair{"offer", sent_object::offer},
+                                    {"status", sent_object::status},
+                                    {"recovered", sent_object::status}}) {
+    if (form.contains(key)) form[key] = classified_part(object, form[key]);
+  }
+  return form;
+}
+
+json released_form(const site_result& result) {
+  return classified_part(sent_object::result, result);
 }
 
 site_message without_figures(site_message message) {

@@ -19,6 +19,9 @@ struct release_terms {
   names subjects;  ///< The keys and columns that a warning or an error may name.
   std::map<std::string, double> factors;
   bool is_masked = false;  ///< An evaluation, of which only the sum over the sites may be seen.
+  /// The policy's own number, if `smallest_cell` is larger because people have several rows.
+  std::optional<std::size_t> people{};
+  bool compares_cells = false;  ///< A check, which otherwise compares names and units.
 };
 
 enum class release : unsigned char {
@@ -38,7 +41,9 @@ enum class release : unsigned char {
   scores,
   noisy_scores,
   masks,
-  provenance
+  provenance,
+  header_findings,
+  cell_findings
 };
 
 [[nodiscard]] bool may_leave(release what, const release_terms& terms);
@@ -62,5 +67,21 @@ programs::program_results release_tables(programs::program_results results,
 site_message without_figures(site_message message);
 /// A native model's file, with only the metadata that may leave. So equal models have equal files.
 std::string release_model(const std::string& bytes);
+
+/// What a field that a site sends is derived from.
+enum class field_source : unsigned char {
+  administration,  ///< The policy, the roster, the ledgers and the decisions; never the table.
+  catalogue,       ///< The table's header and kinds, if the steward has set `catalogue: true`.
+  approved_run,    ///< The rows, through the functions above. It is empty before the approval.
+};
+
+/// The objects that a site sends: a `site_message` on the wire, and the three that it contains.
+enum class sent_object : unsigned char { message, offer, status, result };
+
+/// None for a field that nobody has classified. docs/protocols/federation.md has the same list.
+[[nodiscard]] std::optional<field_source> source_of(sent_object object, std::string_view field);
+/// These have only the fields that are classified.
+[[nodiscard]] json released_form(const site_message& message);
+[[nodiscard]] json released_form(const site_result& result);
 
 }  // namespace starling::actors::federation

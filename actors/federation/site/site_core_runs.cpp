@@ -169,8 +169,7 @@ void site_core::reconcile_all(bool review_again) {
     if (review_again && run.is_ordered) {
       run.reviewing = 0;
       if (run.doing == work::none) run.known.reset();
-      if (run.doing != work::none && folder_.problem.empty())
-        out_.emplace_back(site_effects::review{{entry.first, run.reviewing = ++tasks_}, run.plan});
+      if (run.doing != work::none && folder_.problem.empty()) request_review(run);
       if (run.status.state == site_state::denied) run.status.state = site_state::unknown;
     }
     reconcile(run);
@@ -270,12 +269,12 @@ void site_core::reconcile(local_run& run) {
       const bool was_rejected = run.status.state == site_state::denied &&
                                 run.status.denial.is_null() && run.status.stop.is_null();
       if (was_rejected) return report(run, site_state::denied, run.status.reason);
-      if (run.reviewing == 0)
-        out_.emplace_back(site_effects::review{{run.order.id, run.reviewing = ++tasks_}, run.plan});
+      if (run.reviewing == 0) request_review(run);
       return;
     }
     const auto obstacle = obstacle_to(run);
-    if (obstacle.empty()) return follow_order(run);
+    if (obstacle.empty()) return follow_approved(run);
+    run.has_waited = true;
     if (!awaits_approval(run) && !std::exchange(self_.decisions[run.order.id].was_restored, true))
       store_decisions(run.order.id);
     halt(run);
@@ -303,6 +302,21 @@ void site_core::mask_scores(const local_run& run, site_result& result) const {
   }
   result.scores =
       masked_scores(std::move(result.scores), run.order.id, self_.key->agreement(), keys);
+}
+
+void site_core::request_review(local_run& run) {
+  run.has_waited = false;
+  out_.emplace_back(site_effects::review{{run.order.id, run.reviewing = ++tasks_}, run.plan});
+}
+
+void site_core::follow_approved(local_run& run) {
+  const auto& review = run.known->review;
+  if (run.has_waited && review.has_read_table && run.doing == work::none) {
+    run.known.reset();  // the table may have changed while the run has waited
+    return request_review(run);
+  }
+  require(review.objection.empty() || self_.finished.contains(run.order.id), review.objection);
+  follow_order(run);
 }
 
 void site_core::follow_order(local_run& run) {
@@ -402,7 +416,7 @@ void site_core::launch_host(local_run& run) {
   const auto decided = self_.decisions.find(run.order.id);
   const bool was_restored = decided != self_.decisions.end() && decided->second.was_restored;
   out_.emplace_back(site_effects::start_host{assign(run, work::hosting), run.plan, run.order,
-                                             run.began_again, was_restored});
+                                             run.began_again, was_restored, run.smallest_cell});
   report(run, site_state::running);
 }
 
@@ -422,6 +436,8 @@ void site_core::on(site_events::reviewed& reviewed) {
   if (found == runs_.end() || found->second.reviewing != reviewed.task.number) return;
   auto& run = found->second;
   run.reviewing = 0;
+  run.exchanged = reviewed.review.exchanged;
+  run.smallest_cell = reviewed.review.smallest_cell;
   if (run.known) {  // what it has done since is not in the answer
     if (reviewed.review.is_isolated && !run.known->review.is_isolated) halt(run);
     run.known->review = std::move(reviewed.review);
@@ -475,7 +491,10 @@ void site_core::on(const site_events::host_ended& ended) {
   const bool was_stopped = std::exchange(run.doing, work::none) == work::stopping;
   if (!run.plan.runs_at_each_site())
     record("exchange", run,
-           {{"rounds", ended.seen.round}, {"sites", run.order.sites}, {"sums", ended.sums}});
+           {{"rounds", ended.seen.round},
+            {"sites", run.order.sites},
+            {"sums", ended.sums},
+            {"sent", run.exchanged}});
   if (was_stopped || !run.known || !run.is_ordered) {
     run.known.reset();  // its folder may have a report now
     run.reviewing = 0;

@@ -16,6 +16,12 @@ struct plan_review {
   double epsilon = 0;
   release_terms terms{};
   bool is_isolated = false;
+  names exchanged{};              ///< What its host sends to other sites, in words.
+  std::size_t smallest_cell = 0;  ///< The one that its host applies.
+  bool has_read_table = false;    ///< It is then repeated once the steward has approved.
+  /// Why the table does not allow the plan. That is derived from the table, so it leaves only once
+  /// the run is approved.
+  std::string objection{};
 };
 
 /// A run's `run.json`, which is stored before its host starts.
@@ -172,6 +178,7 @@ struct start_host {
   run_order order;
   bool begins_again = false;  ///< Without its checkpoint.
   bool was_restored = false;  ///< The run's folder may be from a backup.
+  std::size_t smallest_cell = 0;
 };
 struct stop_host {
   task_id task;

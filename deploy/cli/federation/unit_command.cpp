@@ -66,9 +66,9 @@ void print_unit(const std::string& role, const unit_arguments& a) {
   if (service.listen.empty() && fs::exists(self.folder / "listen"))
     service.listen = read_file(self.folder / "listen");
   if (!is_hub) keep_shell_environment(self);
-  service.isolates_code = !is_hub && read_site_file(self).policy.isolation.value_or(false);
   service.runs_code = !is_hub && read_site_file(self).allows_code();
-  struct stat owner {};
+  service.isolates_code = service.runs_code && read_site_file(self).policy.isolation;
+  struct stat owner{};
   ::stat(self.folder.c_str(), &owner);
   if (a.image.empty())
     return print(

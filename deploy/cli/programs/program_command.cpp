@@ -56,8 +56,7 @@ void add_bundled_options(CLI::App& command, program_arguments& a) {
       auto* values = &a.options[option.name];
       const auto help = bundled_option_help(option.name);
       if (option.kind == use::flag) {
-        command.add_flag_callback(
-            flag, [values] { *values = {"true"}; }, help);
+        command.add_flag_callback(flag, [values] { *values = {"true"}; }, help);
         continue;
       }
       // One text at a time: CLI11 would split a value of a vector that is in square brackets.
@@ -189,7 +188,7 @@ void add_program_check(CLI::App& group, int& status) {
   add_events_flag(*command);
   command->footer(
       "On local tables it shows the offending values and proposes a mapping. In a federation it "
-      "needs no approval, and a site names no value, and no mismatch of fewer rows than its "
+      "needs approval, and a site names no value, and no mismatch of fewer rows than its "
       "smallest cell. The exit status is 1 if a table does not fit.");
 }
 

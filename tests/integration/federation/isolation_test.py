@@ -214,8 +214,9 @@ if "STARLING_MODELS" in os.environ:
         self.assertIn("allow user namespaces", self.call("site", "check", "north", at="north",
                                                          status=1))
         policy = self.folder / "north/site.yaml"
-        policy.write_text(policy.read_text().replace(', "isolation": "required"', ""))
-        self.logged("north", "code runs with all rights")
+        policy.write_text(text := policy.read_text().replace(', "isolation": "required"', ""))
+        until(lambda: self.record("north", "policy")[-1]["content"] == text)
+        self.ends(self.submit("--code=client", file="code.yaml"), "denied", "requires isolation")
 
 
 if __name__ == "__main__":

@@ -32,7 +32,10 @@ def test_one_check_and_one_submission_give_the_results_of_r(sites, postgresql, r
     for name, data in tables.items():
         sites.add(name, data=data, approve="manual", statistics="standard")
 
-    printed = sites.call("program", "check", *STUDY, status=1)
+    sites.start("check", sites.starling, "program", "check", *STUDY)
+    sites.approve(until(lambda: sites.http("runs")["runs"])[0]["id"], *tables)
+    assert sites.processes["check"].wait() == 1
+    printed = (sites.folder / "check.log").read_text()
     assert re.findall(r"^(clinic|east|north|south|west) +(\w+)", printed, re.M) == [
         ("clinic", "creatinine"), ("clinic", "sex"), ("east", "age"), ("east", "kappa"),
         ("east", "lambda"), ("east", "sex"), ("north", "fits"), ("south", "creatinine"),

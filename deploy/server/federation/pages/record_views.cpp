@@ -48,10 +48,13 @@ std::string exchange_text(const json& entry) {
   names sums;
   for (const auto& one : entry.at("sums").items())
     sums.push_back(one.key() + (one.value() > 1 ? " × " + one.value().dump() : ""));
+  std::string sent;
+  for (const auto& one : entry.value("sent", names())) sent += (sent.empty() ? "" : "; ") + one;
   return "among " + messages::listed(entry.at("sites").get<names>()) + ": " +
          (!sums.empty()            ? "the sums " + messages::listed(sums)
           : entry.at("rounds") > 0 ? "updates, with " + entry.at("rounds").dump() + " rounds closed"
-                                   : "the run's messages, without a closed round");
+                                   : "the run's messages, without a closed round") +
+         (sent.empty() ? "" : ". Its host sends " + sent);
 }
 
 std::string catalogue_text(const json& entry) {

@@ -53,6 +53,16 @@ names columns_of_model(const submitted_notes& notes) {
   return columns;
 }
 
+names inputs_of_model(const submitted_notes& notes) {
+  const auto schema = typed_schema_in(notes);
+  if (!schema) return columns_of_model(notes);
+  names columns;
+  for (const auto& one : schema->columns) {
+    if (one.use == column_use::input || one.use == column_use::label) columns.push_back(one.name);
+  }
+  return columns;
+}
+
 void review_schema(const run_plan& plan, const submitted_notes& notes, const site_dataset& data) {
   const auto schema = typed_schema_in(notes);
   if (!schema) return;

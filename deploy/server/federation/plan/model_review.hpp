@@ -11,6 +11,8 @@ using submitted_notes = std::map<std::string, std::string>;
 
 /// The columns that the model reads. A warning may name them, since the researcher has the model.
 names columns_of_model(const submitted_notes& notes);
+/// The same without the column that only groups its rows.
+names inputs_of_model(const submitted_notes& notes);
 
 /// Rejects a typed schema that would read what the site's policy or the plan does not show.
 ///

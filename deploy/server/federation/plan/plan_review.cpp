@@ -15,7 +15,6 @@
 #include "optimizers/core/data/typed_schema.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/datasets/columns/cohort.hpp"
-#include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 #include "optimizers/programs/analysis/derived_part.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
@@ -82,8 +81,7 @@ std::set<std::string> columns_of_cohort(const swarm_options& options) {
 
 void review_data(const run_plan& plan, const swarm_options& options, const site_rules& rules,
                  const site_dataset& data) {
-  require(!plan.has_code() || data.columns.empty() ||
-              (plan.has_script() && rules.isolation.value_or(false)),
+  require(!plan.has_code() || data.columns.empty() || (plan.has_script() && rules.isolation),
           "code would see all columns, and only some may be used (accepted: a script at a site "
           "that isolates code)");
   if (plan.has_code() && !needs_table(plan)) return;
@@ -122,7 +120,7 @@ std::string statistics_disclosure(const std::string& bytes, const site_view& sit
               "a submitted program can have no outputs at a site");
     });
   }
-  return review_program(bytes, {}, site.name).text + "The sums go to the first site.\n";
+  return review_program(bytes, {}, site.name).text;
 }
 
 void review_evaluation(const std::string& bytes, const site_dataset& data, bool is_private) {
@@ -153,59 +151,167 @@ void review_evaluation(const std::string& bytes, const site_dataset& data, bool 
   }
 }
 
-std::string training_disclosure(const run_plan& plan, const swarm_options& options) {
+names exchanged_in_training(const run_plan& plan, const swarm_options& options,
+                            const site_rules& rules) {
   const auto& privacy = options.privacy;
-  std::string text = "To other sites: a model update in each round, ";
-  text += options.secure_aggregation.enabled ? "masked in a secure sum, " : "not masked, ";
-  text += !privacy.enabled()           ? "without noise.\n"
-          : privacy.protects_members() ? "to which only the first site adds noise.\n"
-                                       : "with noise for epsilon " + printed(privacy.epsilon) +
-                                             " and delta " + printed(privacy.delta) + ".\n";
-  if (options.hosts.agree_on_model && !has_one_aggregate(options))
-    text += "To all sites: this site's final model, which is one more such update.\n";
-  if (privacy.protects_rows() && plan.has_code())
-    text += "That epsilon holds only if the code reads the rows in its private steps alone.\n";
+  std::string update = "a model update in each round, ";
+  update += options.secure_aggregation.enabled ? "masked in a secure sum, " : "not masked, ";
+  update += !privacy.enabled()           ? "without noise, and its number of rows and its loss"
+            : privacy.protects_members() ? "to which only the first site adds noise"
+                                         : "with noise for epsilon " + printed(privacy.epsilon) +
+                                               " and delta " + printed(privacy.delta);
+  names all;
   if (!privacy.enabled() && !plan.has_code())
-    text +=
-        "To other sites: the number of rows, and the columns' names, categories, means and "
-        "deviations.\n";
+    all.push_back(
+        "the table's profile: the number of rows, and the columns' names, types, means, "
+        "deviations, and categories of at least " +
+        std::to_string(rules.smallest_cell) + " people");
+  all.push_back(std::move(update));
+  if (options.hosts.agree_on_model && !has_one_aggregate(options))
+    all.emplace_back("this site's final model, which is one more such update");
+  if (!privacy.enabled() || privacy.public_test_set)
+    all.emplace_back("the number of held-out rows, and the model's loss and metrics on them");
+  return all;
+}
+
+/// All that a run's host sends to the hosts of other sites.
+names exchanged_by(const run_plan& plan, const swarm_options& options, const site_rules& rules) {
+  if (plan.trains_in_swarm()) return exchanged_in_training(plan, options, rules);
+  if (plan.kind == run_kind::flower) return {"the ClientApp's replies, to the first site"};
+  if (plan.kind != run_kind::statistics) return {};
+  return {std::string("the program's sums, to the first site, ") +
+              (options.secure_aggregation.enabled ? "masked" : "not masked"),
+          "whether the site withdraws from an analysis, or has no row for one without noise"};
+}
+
+std::string exchange_disclosure(const run_plan& plan, const swarm_options& options,
+                                const names& exchanged) {
+  std::string text = exchanged.empty() ? "" : "To other sites:\n";
+  for (const auto& one : exchanged) text.append("- ").append(one) += '\n';
+  if (options.privacy.protects_rows() && plan.has_code())
+    text += "That epsilon holds only if the code reads the rows in its private steps alone.\n";
   return text;
 }
 
-/// By column that the plan reads at this site: the key or the term that names it.
-std::map<std::string, std::string> columns_used(const run_plan& plan, const swarm_options& options,
-                                                const std::string& bytes, const std::string& site) {
-  std::map<std::string, std::string> used;
-  for (const auto& column : columns_of_cohort(options)) used[column] = "data.where";
-  if (plan.kind == run_kind::statistics) {
-    const auto file = programs::read_program(bytes);
-    auto places = programs::places_of(file);
-    std::erase_if(places,
-                  [&](const auto& place) { return place != programs::all_sites && place != site; });
-    const auto origin = programs::origin_of(file);
-    for (const auto& part : programs::derive_parts(file, places)) {
-      for (const auto& column : part.leaves.columns) {
-        auto& term = used[column] = "the program";
-        for (const auto& [option, values] : origin.options) {
-          const auto value = std::ranges::find_if(
-              values, [&](const auto& one) { return one.find(column) != std::string::npos; });
-          if (value != values.end())
-            term = (origin.name + " --").append(option).append(" '").append(*value, 0, 300) + '\'';
-        }
-      }
+std::set<std::string> columns_of_program(const programs::program_file& file,
+                                         const std::string& site) {
+  auto places = programs::places_of(file);
+  std::erase_if(places,
+                [&](const auto& place) { return place != programs::all_sites && place != site; });
+  std::set<std::string> all;
+  for (auto& part : programs::derive_parts(file, places)) all.merge(part.leaves.columns);
+  return all;
+}
+
+/// Those that a bundled program reads for more than `--cluster` and `--id`, which only compare
+/// cells. Its options are the researcher's word, so the program is built again without them.
+std::set<std::string> columns_with_values(const programs::program_file& file,
+                                          const std::string& site) {
+  constexpr const char* no_column = "starling_no_column";
+  auto origin = programs::origin_of(file);
+  const auto given = origin.options;
+  for (auto& [option, values] : origin.options) {
+    for (auto& value : values) {
+      const auto key = value.substr(0, value.find('=') + 1);  // of an analysis in a study
+      if (option == "cluster" || option == "id") value = no_column;
+      if (option == "option" && key.ends_with(".cluster=")) value = key + no_column;
     }
-  } else if (const auto* table = std::get_if<dataset::csv>(&options.data);
-             table != nullptr && plan.trains_in_swarm()) {
-    for (const auto& column : options.privacy.columns) used[column.name] = "privacy.columns";
-    for (const auto& column : table->columns) {
-      if (column.what == dataset::column::use::only && column.name != "*")
-        used[column.name] = "data.columns";
-    }
-    for (const auto& one : table->variables) used[one.name] = "data.variables";
-    if (!table->label.empty()) used[table->label] = "data.label";
-    if (!table->group.empty()) used[table->group] = "data.group";
   }
+  if (origin.options == given || !programs::matches_origin(file))
+    return columns_of_program(file, site);
+  return columns_of_program(programs::build_bundled(origin.name, origin.options), site);
+}
+
+void add_program_columns(const std::string& bytes, const std::string& site, plan_columns& into) {
+  const auto file = programs::read_program(bytes);
+  const auto origin = programs::origin_of(file);
+  const auto with_values = columns_with_values(file, site);
+  for (const auto& column : columns_of_program(file, site)) {
+    auto& use =
+        into.named[column] = {.term = "the program", .only_groups = !with_values.contains(column)};
+    for (const auto& [option, values] : origin.options) {
+      const auto value = std::ranges::find_if(
+          values, [&](const auto& one) { return one.find(column) != std::string::npos; });
+      if (value != values.end())
+        use.term = (origin.name + " --").append(option).append(" '").append(*value, 0, 300) + '\'';
+    }
+  }
+}
+
+void add_training_columns(const swarm_options& options, const dataset::csv& table,
+                          plan_columns& into) {
+  using use = dataset::column::use;
+  auto& named = into.named;
+  for (const auto& column : table.columns) {
+    if (column.what == use::drop) into.dropped.push_back(column.name);
+    if (column.name == "*" || column.what == use::drop) continue;
+    named.try_emplace(column.name, "data.columns", false).first->second.is_required |=
+        column.what == use::only;
+    if (column.what == use::only) into.reads_all = false;
+  }
+  const auto is_all = [](const auto& one) { return one.name == "*" && one.what == use::only; };
+  if (std::ranges::any_of(table.columns, is_all)) into.reads_all = true;
+  if (lists(into.dropped, "*") || !options.privacy.columns.empty()) into.reads_all = false;
+  for (const auto& column : options.privacy.columns) named[column.name] = {"privacy.columns"};
+  for (const auto& one : table.variables) named[one.name] = {"data.variables"};
+  if (!table.label.empty()) named[table.label] = {"data.label"};
+  if (!table.group.empty()) named.try_emplace(table.group, "data.group", true, true);
+}
+
+plan_columns columns_used(const run_plan& plan, const swarm_options& options,
+                          const std::string& bytes, const site_view& site,
+                          const names& model_inputs) {
+  plan_columns used{.reads_all = plan.trains_in_swarm(), .is_code = plan.has_code()};
+  for (const auto& column : model_inputs) used.named[column] = {"the model", false};
+  for (const auto& column : columns_of_cohort(options)) used.named[column] = {"data.where"};
+  const auto* table = std::get_if<dataset::csv>(&options.data);
+  if (plan.kind == run_kind::statistics) add_program_columns(bytes, site.name, used);
+  if (table != nullptr && plan.trains_in_swarm()) add_training_columns(options, *table, used);
+  if (table != nullptr && plan.kind == run_kind::check) {
+    for (const auto& one : table->variables) used.named[one.name] = {"data.variables", false};
+  }
+  const auto& data = site.file.datasets.at(plan.dataset);
+  // Code is not bound by its plan, unless it gets only some columns, and no file.
+  if (used.is_code) used.reads_all = data.columns.empty();
+  // A model that names only its label takes the columns as they come.
+  if (plan.kind == run_kind::evaluation) used.reads_all = model_inputs.size() < 2;
+  auto format = data_settings(plan);
+  add_site_format(data, format);
+  used.drops_identifiers = plan.kind == run_kind::training && !options.privacy.enabled() &&
+                           format.value("data.reader", json()) == "3";
   return used;
+}
+
+/// The fewest people behind what a run's host computes.
+std::size_t people_in_cell(const run_plan& plan, const site_rules& rules) {
+  const bool as_statistic = plan.kind == run_kind::statistics ||
+                            (plan.kind == run_kind::check && lists(rules.allow, "statistics"));
+  return as_statistic ? rules.statistics_cell : rules.smallest_cell;
+}
+
+void review_table(const run_plan& plan, const site_rules& rules, const plan_columns& used,
+                  const review_sources& from, plan_review& review) {
+  const auto table = from.table();
+  const auto rows_for = [&](std::size_t people) {
+    return table ? table->rows_for(people) : people;
+  };
+  const auto people = people_in_cell(plan, rules);
+  // A training's host counts the people behind each category itself. With 0 it would take the plan
+  // for the word of the table's owner.
+  review.smallest_cell =
+      plan.trains_in_swarm() ? std::max<std::size_t>(people, 1) : rows_for(people);
+  review.terms.smallest_cell = rows_for(people);
+  review.terms.people = people;
+  review.has_read_table = table.has_value();
+  if (table) review.objection = objection_of(*table, used, from.has_begun);
+  for (const auto& [name, use] : used.named) {
+    if (use.is_required || plan.kind == run_kind::check) review.terms.subjects.push_back(name);
+  }
+  review.disclosure += columns_disclosure(used, table);
+  if (!review.objection.empty())
+    review.disclosure +=
+        "Once you approve, the site DENIES it, and tells the researcher why: " + review.objection +
+        ".\n";
 }
 
 release_terms release_terms_of(const run_plan& plan, const site_rules& rules,
@@ -310,39 +416,48 @@ std::string settings_text(const run_plan& plan) {
   return text.empty() ? "" : "Its settings:\n" + text;
 }
 
-/// A check needs no approval. What it may say is up to its host: see `prepare_host`.
-plan_review review_check(const run_plan& plan, const site_view& site) {
-  const auto& rules = site.file.policy;
+plan_review review_check(const run_plan& plan, const site_view& site, const review_sources& from) {
+  const auto rules = site.file.policy.for_project(plan.project);
   const auto& data = site.file.datasets.at(plan.dataset);
   require(data.kind == "csv", "this data set is no table");
-  plan_review review{plan.researcher + " checks the variables of " + plan.dataset + ".\n", {}};
-  review.terms = {plan.kind, false, rules.smallest_cell, 1, {}, {}};
+  const auto used = columns_used(plan, options_of(plan), {}, site, {});
   names forbidden;
-  const auto options = options_of(plan);
-  for (const auto& one : std::get<dataset::csv>(options.data).variables) {
-    review.terms.subjects.push_back(one.name);
-    if (!data.columns.empty() && !lists(data.columns, one.name)) forbidden.push_back(one.name);
+  for (const auto& entry : used.named) {
+    if (!data.columns.empty() && !lists(data.columns, entry.first))
+      forbidden.push_back(entry.first);
   }
-  require(!review.terms.subjects.empty(), "a check needs data.variables");
+  require(!used.named.empty(), "a check needs data.variables");
   require(forbidden.empty(), "these columns may not be used: " + listed(forbidden));
-  // Only a key that the steward has accepted may ask, unless members are accepted automatically.
-  auto alone = plan;
-  alone.peers.clear();
-  review_members(alone, site, review);
+  plan_review review{request_text(plan, site), {}};
+  review.terms = {.kind = plan.kind, .compares_cells = checks_cells(rules, data)};
+  review_table(plan, rules, used, from, review);
   review.disclosure += release_statement(review.terms);
   return review;
 }
 
-}  // namespace
+void review_statistic(const run_plan& plan, const std::string& bytes, const site_view& site,
+                      plan_review& review) {
+  const auto rules = site.file.policy.for_project(plan.project);
+  const auto& data = site.file.datasets.at(plan.dataset);
+  review_masks(plan, bytes);
+  review.disclosure += statistics_disclosure(bytes, site, rules, data);
+  if (const double noise = program_noise(bytes, site.name); noise > 0)
+    review.epsilon = optimizers::epsilon_spent({noise, 1, 1}, rules.delta);
+  for (const double limit : {data.epsilon, rules.epsilon_max})
+    require(limit == 0 || review.epsilon <= limit,
+            "--epsilon may be at most " + printed(limit) + " at the delta " + printed(rules.delta));
+}
 
-plan_review review_plan(const run_plan& plan, const site_view& site,
-                        const std::function<std::string()>& fetch_files,
-                        const std::function<std::optional<names>()>& table_columns,
-                        bool starts_from_own_result) {
-  require(plan.federation == site.authority, "the plan is for another federation");
-  plan.require_members(site.members, {site.name});
-  const auto grant = require_granted(plan, site.file.grants(), site.members);
-  if (plan.kind == run_kind::check) return review_check(plan, site);
+std::string dry_run_text(const run_plan& plan, const site_view& site, std::size_t smallest_cell) {
+  const auto& data = site.file.datasets.at(plan.dataset);
+  return "For a dry run: starling program show runs/" + plan.id + "/files/program.onnx --as " +
+         site.name + " --data " + data.path.string() +
+         (data.format.contains("data.mapping") ? " --set data.mapping=site.yaml" : "") +
+         (site.file.policy.statistics == "standard" ? " --policy standard" : "") +
+         " --smallest-cell " + std::to_string(smallest_cell) + '\n';
+}
+
+plan_review review_run(const run_plan& plan, const site_view& site, const review_sources& from) {
   const auto rules = site.file.policy.for_project(plan.project);
   require(!plan.has_code() || !rules.python.empty(), "policy.python names no interpreter");
   const auto& data = site.file.datasets.at(plan.dataset);
@@ -351,48 +466,48 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
   review_data(plan, options, rules, data);
 
   plan_review review{request_text(plan, site), {}, options.privacy.epsilon};
-  review.is_isolated = plan.has_code() && rules.isolation.value_or(false);
+  review.is_isolated = plan.has_code() && rules.isolation;
   auto& text = review.disclosure;
-  const auto bytes = fetch_files();
-  if (plan.kind == run_kind::statistics) {
-    review_masks(plan, bytes);
-    text += statistics_disclosure(bytes, site, rules, data);
-    text += "For a dry run: starling program show runs/" + plan.id + "/files/program.onnx --as " +
-            site.name + " --data " + data.path.string() +
-            (data.format.contains("data.mapping") ? " --set data.mapping=site.yaml" : "") +
-            (rules.statistics == "standard" ? " --policy standard" : "") + " --smallest-cell " +
-            std::to_string(rules.statistics_cell) + '\n';
-    if (const double noise = program_noise(bytes, site.name); noise > 0)
-      review.epsilon = optimizers::epsilon_spent({noise, 1, 1}, rules.delta);
-    for (const double limit : {data.epsilon, rules.epsilon_max})
-      require(limit == 0 || review.epsilon <= limit, "--epsilon may be at most " + printed(limit) +
-                                                         " at the delta " + printed(rules.delta));
-  }
+  const auto bytes = from.files();
+  if (plan.kind == run_kind::statistics) review_statistic(plan, bytes, site, review);
   if (plan.kind == run_kind::evaluation) review_evaluation(bytes, data, review.epsilon > 0);
-  const bool has_start = plan.files.contains(start_model_file);
-  if (has_start)
-    text += starts_from_own_result
+  if (plan.files.contains(start_model_file))
+    text += from.starts_from_own_result
                 ? "It starts from this site's result of run " + short_id(plan.started_from) + ".\n"
                 : "It starts from a model that the researcher has sent.\n";
-  if (plan.trains_in_swarm()) text += training_disclosure(plan, options);
   review.terms = release_terms_of(plan, rules, data, review.epsilon);
   review.terms.is_masked = plan.kind == run_kind::evaluation && options.secure_aggregation.enabled;
-  text += release_statement(review.terms);
-  const auto used = columns_used(plan, options, bytes, site.name);
-  const auto present = used.empty() ? std::nullopt : table_columns();
-  for (const auto& [column, term] : used) {
-    require(
-        !present || optimizers::find_column(*present, column),
-        ("the table lacks a column that the plan names: '" + column).append("', in ").append(term));
-    review.terms.subjects.push_back(column);
-  }
-  // Code could take any other file for more code.
-  if (!grant.automatic || (plan.has_code() && has_start && !starts_from_own_result))
-    review.needs.push_back("run-" + plan.id);
-  if (plan.has_code()) review_code(plan, data, review);
-  review_members(plan, site, review);
-  text += settings_text(plan);
+  review_table(plan, rules, columns_used(plan, options, bytes, site, from.model_inputs()), from,
+               review);
+  if (plan.kind == run_kind::statistics) text += dry_run_text(plan, site, review.smallest_cell);
+  review.exchanged = exchanged_by(plan, options, rules);
+  text += exchange_disclosure(plan, options, review.exchanged) + release_statement(review.terms);
   return review;
+}
+
+}  // namespace
+
+plan_review review_plan(const run_plan& plan, const site_view& site, const review_sources& from) {
+  require(plan.federation == site.authority, "the plan is for another federation");
+  plan.require_members(site.members, {site.name});
+  const auto grant = require_granted(plan, site.file.grants(), site.members);
+  const bool is_check = plan.kind == run_kind::check;
+  auto review = is_check ? review_check(plan, site, from) : review_run(plan, site, from);
+  // Code could take any other file for more code.
+  const bool has_foreign_file =
+      plan.has_code() && plan.files.contains(start_model_file) && !from.starts_from_own_result;
+  if (!grant.automatic || has_foreign_file) review.needs.push_back("run-" + plan.id);
+  if (plan.has_code()) review_code(plan, site.file.datasets.at(plan.dataset), review);
+  auto partners = plan;
+  if (is_check) partners.peers.clear();  // no other site hears of its result
+  review_members(partners, site, review);
+  review.disclosure += settings_text(plan);
+  return review;
+}
+
+bool checks_cells(const site_rules& rules, const site_dataset& data) {
+  // Any other site releases nothing of its own rows without noise or masks.
+  return rules.checks && data.epsilon == 0 && rules.epsilon_max == 0 && !rules.secure_aggregation;
 }
 
 std::string code_approval_of(const run_plan& plan) {

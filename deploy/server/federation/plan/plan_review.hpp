@@ -4,6 +4,7 @@
 
 #include "actors/federation/site/site_events.hpp"
 #include "deploy/server/federation/plan/site_file.hpp"
+#include "deploy/server/federation/plan/table_review.hpp"
 
 namespace starling::deploy::federation {
 
@@ -18,13 +19,22 @@ struct site_view {
   std::map<std::string, std::string> pins;  ///< The key that it has accepted for each member.
 };
 
-/// Applies the policy. `fetch_files` is called only once the rest of the plan has passed, and
-/// returns the content of a program or a model. `table_columns` returns none where they are
-/// unknown.
-plan_review review_plan(
-    const run_plan& plan, const site_view& site, const std::function<std::string()>& fetch_files,
-    const std::function<std::optional<names>()>& table_columns = [] { return std::nullopt; },
-    bool starts_from_own_result = false);
+/// What a review gets from the hub and the disk. Each function is called only once the rest of the
+/// plan has passed, and `files` first.
+struct review_sources {
+  std::function<std::string()> files;  ///< Returns the content of a program or a model.
+  std::function<names()> model_inputs = [] { return names(); };  ///< With its label.
+  /// None unless the data set is a table that can be opened.
+  std::function<std::optional<table_facts>()> table = [] { return std::nullopt; };
+  bool starts_from_own_result = false;
+  bool has_begun = false;
+};
+
+/// Applies the policy. No rejection depends on the table: see `plan_review::objection`.
+plan_review review_plan(const run_plan& plan, const site_view& site, const review_sources& from);
+
+/// Whether a check compares the table's cells, and not only its names and units.
+bool checks_cells(const site_rules& rules, const site_dataset& data);
 
 /// The name of the steward's approval of a plan's code, for its project and its data set. Without a
 /// project, it is for its researcher.

@@ -100,8 +100,8 @@ site_dataset read_dataset(const node& map, const std::filesystem::path& file) {
   in.read("catalogue", flag(), data.catalogue);
   in.read("mounts", list(path(), 0, 256), data.mounts);
   in.read("columns", list(text(256, false), 1, 1000), data.columns);
-  for (const std::string name :
-       {"separator", "decimal", "header", "encoding", "sheet", "arrays", "reader"}) {
+  for (const std::string name : {"separator", "decimal", "header", "encoding", "sheet", "arrays",
+                                 "reader", "person", "non_identifying"}) {
     if (const auto& given = in.child(name); !given.key.empty())
       data.format["data." + name] = json_of(given);
   }

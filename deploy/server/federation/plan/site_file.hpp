@@ -36,14 +36,14 @@ struct site_rules {
   std::string statistics = "default";  ///< The base of the policy for programs.
   std::size_t statistics_cell = 5;
   bool total_cells = false;
-  bool checks = true;  ///< Whether a check, which needs no approval, may read cells.
+  bool checks = true;  ///< Whether a check may read cells.
   std::size_t parallel_runs = 2;
   std::size_t cores = 0;
   std::size_t memory_mb = 0;
   std::filesystem::path python;
-  std::size_t ranks = 1;          ///< The processes of a script's node.
-  std::optional<bool> isolation;  ///< Nothing: off, with a warning.
-  std::size_t processes = 256;    ///< Of an isolated run.
+  std::size_t ranks = 1;  ///< The processes of a script's node.
+  bool isolation = true;
+  std::size_t processes = 256;  ///< Of an isolated run.
   std::filesystem::path models;
   wall_time retention = 0;
   site_grants projects;

@@ -53,7 +53,7 @@ void approve_program(const run_task& task, json& settings) {
   settings.update({{"program.file", file.string()},
                    {"program.approvals", (task.folder() / "approvals").string()},
                    {"data.columns", task.data.factors}});
-  json policy{{"base", task.rules.statistics}, {"smallest_cell", task.rules.statistics_cell}};
+  json policy{{"base", task.rules.statistics}, {"smallest_cell", task.smallest_cell}};
   if (program_noise(read_file(file), task.self.name) > 0) use_ledger(task, {}, settings);
   if (task.rules.total_cells) policy["total_cells"] = true;
   if (!task.data.columns.empty()) policy["columns"] = task.data.columns;
@@ -91,6 +91,11 @@ void place_script(const run_task& task, json& settings) {
                    {"script.config", config}});
 }
 
+/// A program has no such keys. The review has applied them: see `table_facts`.
+void erase_keys_on_people(json& settings) {
+  for (const auto* key : {"data.person", "data.non_identifying"}) settings.erase(key);
+}
+
 void write_swarm_file(const run_task& task) {
   const auto& plan = task.plan;
   auto settings = swarm_settings(plan, task.sites);
@@ -101,6 +106,7 @@ void write_swarm_file(const run_task& task) {
       host["columns"] = task.data.factors;
   }
   if (!plan.has_code()) add_site_format(task.data, settings);
+  if (plan.kind == run_kind::statistics) erase_keys_on_people(settings);
   if (plan.has_script()) place_script(task, settings);
   const auto options = options_in(settings);
   if (options.checkpoint.every > 0) settings["checkpoint.path"] = "checkpoint";
@@ -113,7 +119,9 @@ void write_swarm_file(const run_task& task) {
 
 /// Adds how the site's table is read.
 names with_table_format(names words, const site_dataset& data) {
-  for (const auto& one : data.format.items()) {
+  auto format = data.format;
+  erase_keys_on_people(format);
+  for (const auto& one : format.items()) {
     // `--set` takes a single value as it stands, without the quotes of JSON.
     const auto& value = one.value();
     words.push_back("--set=" + one.key() + '=' +
@@ -124,10 +132,8 @@ names with_table_format(names words, const site_dataset& data) {
 }
 
 names check_words(const run_task& task) {
-  const auto& rules = task.rules;
   write_file(task.folder() / checked_variables_file,
              as_text({{"data", {{"variables", task.plan.settings.at("data.variables")}}}}));
-  const bool allows_statistics = std::ranges::count(rules.allow, "statistics") > 0;
   names words{actors::this_program(),
               "program",
               "check",
@@ -135,11 +141,8 @@ names check_words(const run_task& task) {
               "--data",
               task.data.path,
               "--events=3",
-              "--smallest-cell=" +
-                  std::to_string(allows_statistics ? rules.statistics_cell : rules.smallest_cell)};
-  // Such a site releases nothing of its own rows without noise or masks.
-  if (!rules.checks || task.data.epsilon > 0 || rules.epsilon_max > 0 || rules.secure_aggregation)
-    words.emplace_back("--header-only");
+              "--smallest-cell=" + std::to_string(task.smallest_cell)};
+  if (!checks_cells(task.rules, task.data)) words.emplace_back("--header-only");
   return with_table_format(std::move(words), task.data);
 }
 
@@ -156,7 +159,7 @@ names evaluation_words(const run_task& task) {
           "site",
           "score",
           task.folder(),
-          "--smallest-cell=" + std::to_string(task.rules.smallest_cell),
+          "--smallest-cell=" + std::to_string(task.smallest_cell),
           "--events=3"};
 }
 
@@ -206,7 +209,7 @@ names host_words(const run_task& task) {
               "--events=3"};
   if (task.plan.trains_in_swarm())
     words.insert(words.end(), {"--background-checkpoints=" + pace,
-                               "--smallest-cell=" + std::to_string(task.rules.smallest_cell)});
+                               "--smallest-cell=" + std::to_string(task.smallest_cell)});
   if (resumes) words.emplace_back("--resume=../checkpoint");
   if (starts_from_model) words.push_back("--start-from=" + start);
   if (task.rules.cores > 0) words.push_back("--threads=" + std::to_string(task.rules.cores));

@@ -231,7 +231,7 @@ json store_result(const member& self, const run_files& files, site_record& recor
   const auto plan = run_plan::read(read_json(folder / "run.json").at("plan"));
   result.record_head = record.append(
       {record_entry("release", plan.id, plan.project, {{"result", result}, {"bytes", sizes}})});
-  auto document = signed_json("site result 1", result, *self.key);
+  auto document = signed_json("site result 1", released_form(result), *self.key);
   write_file(folder / "result.json", as_text(document));
   return document;
 }

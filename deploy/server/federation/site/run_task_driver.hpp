@@ -19,11 +19,10 @@ struct run_task {
   names sites;
   names addresses;
   site_file file;
+  std::size_t smallest_cell = 0;  ///< As its review has found it; see `plan_review`.
 
   [[nodiscard]] fs::path folder() const { return self.folder / "runs" / plan.id; }
-  [[nodiscard]] bool is_isolated() const {
-    return plan.has_code() && rules.isolation.value_or(false);
-  }
+  [[nodiscard]] bool is_isolated() const { return plan.has_code() && rules.isolation; }
 };
 
 /// In the folder of a check.

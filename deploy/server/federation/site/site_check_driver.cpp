@@ -4,8 +4,11 @@
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/programs/table_findings.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
+#include "deploy/server/federation/plan/plan_settings.hpp"
+#include "deploy/server/federation/plan/table_settings.hpp"
 #include "deploy/server/federation/site/run_task_driver.hpp"
 #include "deploy/server/federation/site/sandbox_driver.hpp"
+#include "deploy/server/federation/site/site_data_driver.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
 #include "messages/text/listed.hpp"
 #include "messages/text/printable.hpp"
@@ -130,6 +133,29 @@ std::string check_data(const site_dataset& data) {
          " columns";
 }
 
+/// A misspelt name would leave people uncounted, or a column out of every model.
+void check_people(const std::string& name, const site_dataset& data, const site_rules& rules,
+                  check_list& list) {
+  const auto facts = facts_of_table(data, rules);
+  if (!facts) return;
+  list.add("people " + name, "correct the file, or person and non_identifying in site.yaml", [&] {
+    require(facts->has_rows, "not all of its columns can be read");
+    const auto table =
+        std::get<dataset::csv>(options_in(table_settings(data, json::object())).data);
+    auto declared = table.non_identifying;
+    if (!table.person.empty()) declared.push_back(table.person);
+    for (const auto& one : declared)
+      require(static_cast<bool>(optimizers::find_column(facts->columns, one)),
+              "it lacks the column '" + one + '\'');
+    const auto identifying = messages::listed(facts->identifying_names());
+    return messages::printable(
+        (identifying.empty() ? "no column identifies people"
+                             : "no plan may use " + identifying + ", which may identify people") +
+        (facts->person ? "; " + facts->columns.at(*facts->person) + " says whose each row is"
+                       : "; each row counts as one person"));
+  });
+}
+
 std::string check_python(const fs::path& python) {
   require(!python.empty(), "policy.python is not set");
   actors::bounded_child child({python, "-c", "import starling._site_run"});
@@ -149,7 +175,7 @@ std::vector<sandbox> sandboxes_of(const member& self, const site_file& file) {
 }
 
 std::string check_isolation(const member& self, const site_file& file) {
-  if (!file.policy.isolation.value_or(false))
+  if (!file.policy.isolation)
     return "OFF: code has all rights of this site; set `isolation: required`";
   for (const auto& isolated : sandboxes_of(self, file))
     isolated.try_command({isolated.interpreter(), "-c", "import starling._isolation.guest"});
@@ -167,7 +193,7 @@ void check_code(const member& self, const site_file& file, check_list& list) {
     return sandboxes_of(self, file).empty() ? "code may use no data set"
                                             : "they show no secret of the site";
   };
-  if (file.policy.isolation.value_or(false) &&
+  if (file.policy.isolation &&
       !list.add("mounts", "correct mounts, variables or models in site.yaml, or move the folder",
                 check_mounts))
     return;
@@ -182,7 +208,7 @@ void check_code(const member& self, const site_file& file, check_list& list) {
                   "user.max_user_namespaces, and AppArmor's or the container's profile. "
                   "Print a service's unit again",
       [&] { return check_isolation(self, file); });
-  if (!works || !file.policy.isolation.value_or(false)) return;
+  if (!works || !file.policy.isolation) return;
   const auto all = sandboxes_of(self, file);
   if (all.empty()) return;
   list.add("links", "edit site.yaml, or replace the link with a copy", [&] {
@@ -285,6 +311,7 @@ std::vector<site_finding> check_site(const member& self, const std::string& stud
     const bool is_readable =
         list.add("data " + name, "correct the file, or its path, kind and format in site.yaml",
                  [&] { return check_data(entry.second); });
+    if (is_readable) check_people(name, data, file.policy, list);
     const auto variables = study.empty() ? latest_variables(self, name).string() : study;
     if (is_readable && !variables.empty() && data.kind == "csv" && open_table(data))
       check_variables(name, data, read_variables(variables), list);

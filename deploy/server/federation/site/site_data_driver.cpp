@@ -2,12 +2,15 @@
 
 #include <mutex>
 
+#include "deploy/server/federation/plan/plan_settings.hpp"
+#include "deploy/server/federation/plan/table_settings.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
 #include "messages/text/hexadecimal.hpp"
 #include "messages/types/text_bytes.hpp"
 #include "optimizers/core/data/parquet_parts.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
+#include "optimizers/datasets/typed/identifiers.hpp"
 
 namespace starling::deploy::federation {
 
@@ -68,7 +71,37 @@ std::vector<catalogue_variable> variables_of(const site_dataset& data, bool is_p
   return all;
 }
 
+/// An error may quote a cell, and is left for the host and for `site check` to report.
+std::optional<table_facts> facts_of_rows(const site_dataset& data, const site_rules& rules) try {
+  auto table = optimizers::typed_table::open(
+      std::get<dataset::csv>(options_in(table_settings(data, json::object())).data));
+  if (!table) return std::nullopt;
+  const auto found = optimizers::find_identifiers(*table);
+  table_facts facts{
+      .columns = table->names(), .identifying = found.columns, .person = found.person};
+  for (const auto people : {rules.smallest_cell, rules.statistics_cell}) {
+    if (found.person && people > 1)
+      facts.rows_for_people[people] = optimizers::rows_covering_people(*table, found, people);
+  }
+  return facts;
+} catch (const std::runtime_error&) {
+  return std::nullopt;
+} catch (const std::invalid_argument&) {
+  return std::nullopt;
+}
+
 }  // namespace
+
+std::optional<table_facts> facts_of_table(const site_dataset& data, const site_rules& rules) {
+  std::error_code missing;
+  // A pipe can be read only once.
+  if (data.kind != "csv" || !fs::exists(data.path, missing) || fs::is_other(data.path, missing))
+    return std::nullopt;
+  if (auto facts = facts_of_rows(data, rules)) return facts;
+  const auto header = open_table(data);
+  if (!header) return std::nullopt;
+  return table_facts{.columns = header->names(), .has_rows = false};
+}
 
 std::string data_digest(const member& self, const site_dataset& data) try {
   auto content = content_of(data.path);

@@ -2,6 +2,7 @@
 
 #include "deploy/server/federation/client/member_driver.hpp"
 #include "deploy/server/federation/plan/site_file.hpp"
+#include "deploy/server/federation/plan/table_review.hpp"
 
 namespace starling::deploy::federation {
 
@@ -10,6 +11,9 @@ namespace starling::deploy::federation {
 /// Of a file's bytes, a query's rows, or the names, sizes and times of a folder's files; and of the
 /// mapping and factors. Only the site can compute it. Empty if the data cannot be read.
 std::string data_digest(const member& self, const site_dataset& data);
+
+/// Reads the whole table. None if the data set is no table, or cannot be opened.
+std::optional<table_facts> facts_of_table(const site_dataset& data, const site_rules& rules);
 
 /// Changes whenever `catalogue_of` may have, and is cheap.
 std::string catalogue_stamp(const site_file& file);

@@ -185,7 +185,8 @@ void site::prepare(const site_effects::start_host& order) {
                order.plan,
                order.order.sites,
                run->links->addresses(),
-               known_->file};
+               known_->file,
+               order.smallest_cell};
   const std::scoped_lock lock(mutex_);
   run->stop = is_ending_.load();
   hosted_[order.plan.id].swap(run);
@@ -209,7 +210,7 @@ std::optional<site_event> site::carry_out(const site_effect& effect, const roste
     if (host != nullptr) prepare(*host);
     if (const auto* send = std::get_if<site_effects::send>(&effect)) {
       sessions_.send({send->session},
-                     on_the_wire(is_recorded ? send->message : without_figures(send->message)));
+                     released_form(is_recorded ? send->message : without_figures(send->message)));
     } else if (const auto* line = std::get_if<site_effects::log>(&effect)) {
       log_(line->run, line->round, log_prefix(line->severity) + line->text);
     } else if (const auto* deleted = std::get_if<site_effects::erase_run>(&effect)) {
@@ -237,21 +238,20 @@ std::optional<site_event> site::carry_out(const site_effect& effect, const roste
   return std::nullopt;
 }
 
-std::optional<names> site::columns_of(const site_dataset& data) {
+std::optional<table_facts> site::facts_of(const site_dataset& data, const site_rules& rules) {
   std::error_code missing;
   const auto changed = fs::last_write_time(data.path, missing);
-  if (missing || data.kind != "csv" || !fs::is_regular_file(data.path)) return std::nullopt;
   // A query's answer may change without its file, so nothing is kept for longer than a minute.
-  const auto version =
-      as_text({changed.time_since_epoch().count(), fs::file_size(data.path, missing), data.format,
-               data.variables, wall_now() / 60'000});
+  const auto version = as_text(
+      {changed.time_since_epoch().count(), fs::file_size(data.path, missing), data.format,
+       data.kind, data.variables, rules.smallest_cell, rules.statistics_cell, wall_now() / 60'000});
   std::unique_lock lock(mutex_);
-  if (columns_[data.path].first == version) return columns_[data.path].second;
+  if (tables_[data.path].first == version) return tables_[data.path].second;
   lock.unlock();
-  const auto table = open_table(data);
+  auto facts = facts_of_table(data, rules);
   lock.lock();
-  return (columns_[data.path] = {version, table ? std::optional(table->names()) : std::nullopt})
-      .second;
+  tables_[data.path] = {version, facts};
+  return facts;
 }
 
 site_events::reviewed site::review(const site_effects::review& asked) {
@@ -269,14 +269,18 @@ site_events::reviewed site::review(const site_effects::review& asked) {
   site_events::reviewed done{asked.task, {}, read_json(folder / "run.json")};
   done.has_report = plan.trains_in_swarm() && !done.earlier.sites.empty() &&
                     !fs::exists(folder / "result.json") && has_finished_report(files_of(plan.id));
+  submitted_notes notes;
   done.review = review_plan(
-      plan, *known, fetch_files,
-      [&] {
-        return done.earlier.starts > 0 ? std::nullopt
-                                       : columns_of(known->file.datasets.at(plan.dataset));
-      },
-      result_behind(self_, plan).has_value());
-  const auto notes = notes_of_plan(folder.parent_path(), plan);
+      plan, *known,
+      {.files = fetch_files,
+       .model_inputs =
+           [&] {
+             notes = notes_of_plan(folder.parent_path(), plan);
+             return inputs_of_model(notes);
+           },
+       .table = [&] { return facts_of(known->file.datasets.at(plan.dataset), known->file.policy); },
+       .starts_from_own_result = result_behind(self_, plan).has_value(),
+       .has_begun = done.earlier.starts > 0});
   review_schema(plan, notes, known->file.datasets.at(plan.dataset));
   for (auto& column : columns_of_model(notes))
     done.review.terms.subjects.push_back(std::move(column));

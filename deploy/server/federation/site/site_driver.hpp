@@ -46,7 +46,7 @@ class site final : site_environment {
   void prepare(const site_effects::start_host& order);
   std::shared_ptr<hosted_run> hosted(const std::string& run);
   site_events::reviewed review(const site_effects::review& asked);
-  std::optional<names> columns_of(const site_dataset& data);
+  std::optional<table_facts> facts_of(const site_dataset& data, const site_rules& rules);
   run_files files_of(const std::string& run);
   /// Returns whether all entries so far are on the disk.
   bool write_record();
@@ -68,8 +68,8 @@ class site final : site_environment {
   run_key cipher_;
   std::string worker_invitation_;
   std::string connection_problem_;
-  /// By file: when it was changed, and its columns then.
-  std::map<fs::path, std::pair<std::string, std::optional<names>>> columns_;
+  /// By file: when it was changed, and its facts then.
+  std::map<fs::path, std::pair<std::string, std::optional<table_facts>>> tables_;
 
   std::atomic<bool> is_ending_ = false;
   std::atomic<messages::time_point> redial_at_ = messages::time_point::min();

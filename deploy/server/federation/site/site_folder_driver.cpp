@@ -69,10 +69,6 @@ void folder_watch::read_policy() try {
         !found.empty())
       log_("", 0, "warning: " + found);
   }
-  if (file_.allows_code() && !file_.policy.isolation)
-    log_("", 0,
-         "warning: code runs with all rights of this site; set policy.isolation to `required`, or "
-         "to `off` to accept that");
   if (file_.policy.allow.empty() && file_.policy.projects.empty())
     log_("", 0, "warning: policy.allow in site.yaml is empty, so every run is denied");
 } catch (const std::exception& error) {

@@ -77,3 +77,19 @@ TEST_CASE("federation: a failure is put down to the site where it arose, whoever
   CHECK(run.order.state == fed::run_state::failed);
   CHECK(run.reason == expected);
 }
+
+TEST_CASE("federation: a check waits for each steward, but not for a site that cannot answer") {
+  fed::run_queue queue;
+  auto& run = add_ready_run(queue, "lab");
+  run.plan.kind = fed::run_kind::check;
+  run.plan.minimum = 1;
+  say(run, "b", fed::site_state::pending, "awaits approval");
+  queue.disconnect("c");
+  queue.step(0);
+  CHECK(run.order.state == fed::run_state::waiting);
+  CHECK(run.reason == "b: awaits approval; c: offline");
+  say(run, "b", fed::site_state::ready);
+  queue.step(0);
+  CHECK(run.order.state == fed::run_state::running);
+  CHECK(run.order.sites == fed::names{"a", "b"});
+}

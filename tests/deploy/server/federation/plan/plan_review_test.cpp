@@ -2,6 +2,7 @@
 
 #include "deploy/server/federation/plan/plan_review.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
+#include "optimizers/programs/bundled/catalogue.hpp"
 #include "tests/actors/federation/signed_plans.hpp"
 
 using namespace starling;
@@ -54,19 +55,104 @@ TEST_CASE("federation: a signed plan cannot ask for defaults by an edition") {
                     doctest::Contains("swarm.edition: a plan cannot set this key"));
 }
 
-TEST_CASE("federation: a review names the column that the table lacks, and the key that needs it") {
-  auto plan = plan_of_three();
-  plan.settings = {{"data.label", "heart"}};
+namespace {
+
+/// A site with visits, in which 33 rows are sure to be of five people.
+struct site_with_visits {
+  site_with_visits() {
+    site.file.datasets["patients"];
+    site.file.policy.researchers = {"lab"};
+    site.file.policy.allow = {"training", "statistics", "code"};
+    site.file.policy.python = "python";
+    site.members.members = {{"lab", entry_of("lab", "researcher")}};
+    for (const auto* name : {"a", "b", "c"}) site.members.members[name] = entry_of(name, "site");
+    for (const auto& [name, member] : site.members.members) site.pins[name] = member.peer;
+  }
+
+  fed::plan_review review(fed::run_kind kind, const std::string& settings,
+                          const std::string& file = {}, const fed::names& model = {}) {
+    auto plan = plan_of_three();
+    plan.kind = kind;
+    plan.settings = fed::json::parse(settings);
+    return deploy::federation::review_plan(plan, site,
+                                           {.files = [&] { return file; },
+                                            .model_inputs = [&] { return model; },
+                                            .table = [&] { return table; }});
+  }
+  fed::plan_review statistic(const char* program, const programs::bundled_options& options) {
+    return review(fed::run_kind::statistics, "{}",
+                  optimizers::write_onnx(programs::build_bundled(program, options)));
+  }
+
   deploy::federation::site_view site{"a", "", {}, {}, {}};
-  site.file.datasets["patients"];
-  site.file.policy.researchers = {"lab"};
-  site.file.policy.allow = {"training"};
-  site.members.members = {{"lab", entry_of("lab", "researcher")}};
-  for (const auto& name : plan.sites) site.members.members[name] = entry_of(name, "site");
-  const auto review = [&](const fed::names& columns) {
-    return deploy::federation::review_plan(
-        plan, site, [] { return ""; }, [&] { return columns; });
+  deploy::federation::table_facts table{.columns = {"mrn", "age", "Heart"},
+                                        .identifying = {0},
+                                        .person = 0,
+                                        .rows_for_people = {{5, 33}}};
+};
+
+}  // namespace
+
+TEST_CASE_FIXTURE(site_with_visits,
+                  "federation: a review objects to a column that the table lacks") {
+  const auto found = review(fed::run_kind::training, R"({"data.label": "herz"})");
+  CHECK(found.objection == "the table lacks a column that the plan names: 'herz', in data.label");
+  CHECK(found.disclosure.contains(found.objection));
+  const auto fits =
+      review(fed::run_kind::training, R"({"data.label": "heart", "data.reader": "3"})");
+  CHECK(fits.objection.empty());
+  CHECK(fits.terms.subjects.back() == "heart");
+  CHECK(fits.disclosure.contains("It reads EVERY column: age, Heart.\n"));
+  CHECK(fits.disclosure.contains("may identify people: mrn.\n"));
+  CHECK(fits.exchanged.size() == 3);  // the profile, the updates and the held-out figures
+  CHECK(fits.smallest_cell == 5);
+  CHECK(fits.terms.smallest_cell == 33);
+}
+
+TEST_CASE_FIXTURE(site_with_visits, "federation: no plan reads a column that may identify people") {
+  using enum fed::run_kind;
+  for (const auto& found :
+       {review(training, R"({"data.reader": "3", "data.label": "MRN"})"),
+        review(training, R"({"data.reader": "3", "data.columns": ["1", "age"]})"),
+        review(training, R"({"data.reader": "3", "data.where": "mrn > 5"})"),
+        review(training, R"({"data.reader": "3"})", "", {"mrn", "Heart"}),
+        review(training, R"({"data.label": "Heart"})"),  // an earlier reader drops nothing
+        review(check, R"({"data.variables": {"mrn": "number"}})"),
+        statistic("summary", {{"columns", {"mrn"}}}),
+        statistic("summary", {{"columns", {"x"}}, {"derive", {"x=mrn/2"}}}),
+        statistic("glm", {{"formula", {"age ~ mrn"}}, {"cluster", {"mrn"}}})}) {
+    CAPTURE(found.disclosure);
+    CHECK(found.objection.contains("non_identifying"));
+  }
+  CHECK(review(training, R"({"data.reader": "3", "data.group": "mrn"})").objection.empty());
+  const auto clustered = statistic("glm", {{"formula", {"age ~ Heart"}}, {"cluster", {"mrn"}}});
+  CHECK(clustered.objection.empty());
+  CHECK(clustered.smallest_cell == 33);
+}
+
+TEST_CASE_FIXTURE(site_with_visits, "federation: a check needs approval like any run") {
+  const std::string variables = R"({"data.variables": {"age": "number", "sex": "text"}})";
+  const auto found = review(fed::run_kind::check, variables);
+  CHECK(found.needs == fed::names{"run-" + plan_of_three().id});
+  CHECK(found.objection.empty());  // that the table lacks one is its result
+  CHECK(found.smallest_cell == 33);
+  CHECK(found.disclosure.contains("It reads the columns age, sex.\n"));
+  CHECK(found.disclosure.contains("whether at least 33 rows differ"));
+  site.file.policy.automatic = true;
+  site.file.policy.checks = false;
+  const auto of_header = review(fed::run_kind::check, variables);
+  CHECK(of_header.needs.empty());
+  CHECK_FALSE(of_header.disclosure.contains("rows differ"));
+}
+
+TEST_CASE_FIXTURE(site_with_visits, "federation: code is isolated unless the site says off") {
+  const auto rules_of = [](const char* text) {
+    return deploy::federation::site_file::read(*deploy::parse_document(text, ""), "site.yaml")
+        .policy;
   };
-  CHECK_THROWS_WITH(review({"age", "herz"}), doctest::Contains("'heart', in data.label"));
-  CHECK(review({"age", "Heart"}).terms.subjects.back() == "heart");
+  CHECK(rules_of("policy: {allow: [code]}").isolation);
+  CHECK_FALSE(rules_of("policy: {isolation: off}").isolation);
+  const auto found = review(fed::run_kind::client, "{}");
+  CHECK(found.is_isolated);
+  CHECK(found.disclosure.contains("WARNING: these may identify people: mrn."));
 }
