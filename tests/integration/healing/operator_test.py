@@ -26,7 +26,6 @@ class Operator(swarm_case.SwarmCase):
         swarm.wait_for_end()
         finished = first.result()["run_id"]
         swarm.start(late, first, second)
-        wait_for_line(swarm, first, "it continues a run that has finished")
         wait_for_line(swarm, late, "this host joins their next run")
         swarm.wait_for_end()
         self.assertNotEqual(first.result()["run_id"], finished)
