@@ -1,4 +1,5 @@
 #include "actors/core/external/topics_driver.hpp"
+#include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/task/member_figures.hpp"
 #include "actors/network/agreement/run_agreement.hpp"
@@ -41,7 +42,8 @@ class connected_hosts final : public host_connections {
       result.between_hosts[name] += f.value;
     }
     const auto own = result.held_out;
-    const bool tells = own && !own->members.empty() && !plan_->options.privacy.hides_test_set();
+    const bool tells = own && !own->members.empty() && !plan_->options.privacy.hides_test_set() &&
+                       !plan_->buckets && !(plan_->agreement && plan_->agreement->in_federation);
     // A host that has stopped early has figures of another model.
     auto told = tells && result.succeeded() ? to_msgpack(own->members.front(), unit_of(*own))
                                             : std::vector<std::uint8_t>();

@@ -30,6 +30,16 @@ optimizers::ledger_unit ledger_unit_of(const privacy_options& options) {
                                     : optimizers::ledger_unit::example;
 }
 
+std::string ways_to_continue(const optimizers::privacy_ledger& ledger,
+                             const std::string& location) {
+  if (location.empty()) return {};
+  const auto raise = "`starling privacy ledger " + location + " --limit E --delta D`";
+  if (ledger.limit) return "\nhint: the data's owner can raise the limit with " + raise;
+  return "\nhint: raise privacy.epsilon, or allow a larger total with " + raise +
+         "; for trials whose results stay with you, set privacy.danger_seeded_noise; for data "
+         "about other people, name another file in privacy.ledger";
+}
+
 invalid_swarm no_room_in(const optimizers::privacy_ledger& ledger,
                          const optimizers::privacy_budget& budget, const std::string& location) {
   const auto limit = optimizers::rounded_text(budget.epsilon, 4) +
@@ -41,13 +51,13 @@ invalid_swarm no_room_in(const optimizers::privacy_ledger& ledger,
                          {run_cause::budget_spent});
   }
   const double spent = optimizers::epsilon_spent(ledger.entries, budget.delta);
-  return invalid_swarm("privacy.epsilon",
-                       "earlier runs on these data have spent epsilon " +
-                           optimizers::rounded_text(spent, 4) + " of " + limit +
-                           ", which leaves no room for a round" +
-                           (location.empty() ? "" : " (ledger: " + location + ")") +
-                           "; the budget covers all runs together",
-                       {run_cause::budget_spent});
+  return invalid_swarm(
+      "privacy.epsilon",
+      "earlier runs on these data have spent epsilon " + optimizers::rounded_text(spent, 4) +
+          " of " + limit + ", which leaves no room for a round" +
+          (location.empty() ? "" : " (ledger: " + location + ")") +
+          "; the budget covers all runs together" + ways_to_continue(ledger, location),
+      {run_cause::budget_spent});
 }
 
 std::string returning_run_label(const swarm_options& options) {
@@ -79,6 +89,7 @@ privacy_account::privacy_account(const swarm_options& options, std::shared_ptr<l
   }
   const optimizers::privacy_budget asked{options_.epsilon, options_.delta};
   budget_ = before->limit.value_or(asked);
+  held_ = held_before_ = before->entries;
   const bool partial = planned_.rounds < rounds_max_;
   const auto worked = partial ? rounds_before * planned_.rounds / rounds_max_ : rounds_before;
   const auto resumed = earlier.resumed.value_or(
@@ -111,6 +122,10 @@ privacy_account::privacy_account(const swarm_options& options, std::shared_ptr<l
   last_round_ = own_last_round_;
   steps_covered_ = steps_of_rounds(rounds).steps;
   curve_.emplace(steps_of_rounds(rounds), budget_.delta, composed_steps(spent_before_, inherited_));
+}
+
+optimizers::ledger_unit privacy_account::unit() const {
+  return ledger_unit_of(options_);
 }
 
 gaussian_steps privacy_account::steps_of_rounds(std::uint64_t rounds) const {
@@ -167,6 +182,7 @@ bool privacy_account::record(const gaussian_steps& steps) {
   const auto charged =
       ledger_->charge({steps, {options_.epsilon, options_.delta}, ledger_unit_of(options_)});
   if (!charged) refusal_ = charged.error();
+  if (charged) held_ = charged->entries;
   return static_cast<bool>(charged);
 }
 
@@ -191,6 +207,7 @@ bool privacy_account::charge(messages::node_id member, std::uint64_t steps) {
     if (charged_ == 0 && follows_swarm_ && !run_label_.empty())
       ledger_->set_unfinished(run_label_, true);
     charged_ = total;
+    renew_spending();
   }
   steps_[member] = total;
   return true;

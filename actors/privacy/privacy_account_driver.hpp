@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -13,6 +14,7 @@
 #include "actors/core/reports/run_result.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/privacy/noise_plan.hpp"
+#include "actors/privacy/signed_spending.hpp"
 #include "messages/security/stream/key_stream.hpp"
 #include "optimizers/privacy/accounting/epsilon_curve.hpp"
 
@@ -76,6 +78,19 @@ class privacy_account {
   /// node's first `charge` pays for it.
   [[nodiscard]] std::uint64_t public_rows(messages::node_id node, std::uint64_t rows);
 
+  /// From now on, charges renew `spending`.
+  void sign_spending() { signs_spending_ = true; }
+  /// What this host is to sign, before anything that it has charged leaves it. Null before the
+  /// first charge. It is replaced when half of its reserve is used.
+  [[nodiscard]] std::shared_ptr<const signed_spending> spending() const { return spending_; }
+  /// Charges what this host has signed before, if the ledger lacks it. Returns the steps.
+  std::uint64_t recover(const signed_spending& claim);
+  /// How often `recover` has charged something.
+  [[nodiscard]] std::uint64_t recoveries() const { return recoveries_; }
+  /// What another host has signed is kept with this host's ledger.
+  void keep_spending_of(const std::string& host, const signed_spending& claim);
+  [[nodiscard]] std::vector<signed_spending> kept_spending_of(const std::string& host) const;
+
   /// The ledger's total so far.
   [[nodiscard]] double epsilon();
   [[nodiscard]] privacy_summary summary();
@@ -87,6 +102,17 @@ class privacy_account {
   [[nodiscard]] std::string ledger_location() const { return ledger_->location(); }
 
  private:
+  /// Tells this ledger from the lost ones of the same data.
+  struct ledger_origin {
+    std::string id;
+    std::vector<optimizers::gaussian_steps> inherited;  ///< What it holds of earlier ledgers.
+  };
+
+  [[nodiscard]] optimizers::ledger_unit unit() const;
+  ledger_origin& origin();
+  void store_origin();
+  void renew_spending();
+  void count_recovered(const std::vector<optimizers::gaussian_steps>& steps);
   [[nodiscard]] bool record(const optimizers::gaussian_steps& steps);
   [[nodiscard]] privacy_summary summary_after(std::uint64_t steps);
   [[nodiscard]] optimizers::gaussian_steps steps_of_rounds(std::uint64_t rounds) const;
@@ -125,6 +151,14 @@ class privacy_account {
   std::map<messages::node_id, std::uint64_t> row_counts_;
   std::optional<optimizers::ledger_error> refusal_;
   bool closed_ = false;
+
+  std::atomic<bool> signs_spending_ = false;
+  std::optional<ledger_origin> origin_;
+  /// The ledger without the steps of this process, and after the last charge.
+  std::vector<optimizers::gaussian_steps> held_before_, held_;
+  std::uint64_t reserved_ = 0;  ///< The value of `charged_` that `spending_` covers.
+  std::atomic<std::shared_ptr<const signed_spending>> spending_;
+  std::atomic<std::uint64_t> recoveries_ = 0;
 };
 
 }  // namespace starling::actors

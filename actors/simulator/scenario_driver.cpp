@@ -20,6 +20,7 @@
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/simulator/hosts/simulated_hosts.hpp"
+#include "actors/simulator/hosts/simulated_ledger.hpp"
 #include "actors/simulator/invariants/healing_invariants.hpp"
 #include "actors/simulator/invariants/promise_invariants.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
@@ -223,12 +224,39 @@ std::shared_ptr<const checkpoint> with_other_sites(std::shared_ptr<const checkpo
   return changed;
 }
 
+/// The privacy ledgers of the hosts. A host that is the only one with faults loses its ledger when
+/// it first starts again without its state, so all its peers keep their disks.
+class host_ledgers {
+ public:
+  host_ledgers(const scenario& drawn, run_history& history) : drawn_(drawn), history_(history) {}
+
+  std::shared_ptr<ledger_store> at_start(std::size_t host, bool resumes) {
+    const auto is_here = [host](const host_fault& fault) { return fault.host == host; };
+    auto& ledger = ledgers_[host];
+    if (ledger && !resumes && drawn_.options.privacy.enabled() && history_.lost_ledgers.empty() &&
+        drawn_.options.hosts.list.size() > 1 && std::ranges::all_of(drawn_.host_faults, is_here)) {
+      history_.lost_ledgers.push_back({host, history_.events.size(), ledger->taken()});
+      ledger.reset();
+    }
+    if (!ledger) ledger = std::make_shared<simulated_ledger>();
+    return ledger;
+  }
+  void at_end() {
+    for (auto& lost : history_.lost_ledgers) lost.after = ledgers_.at(lost.host)->taken();
+  }
+
+ private:
+  const scenario& drawn_;
+  run_history& history_;
+  std::map<std::size_t, std::shared_ptr<simulated_ledger>> ledgers_;
+};
+
 run_history run_on_simulated_hosts(const scenario& drawn) {
   plug_ins of_all;
   if (drawn.plug) drawn.plug(of_all, std::nullopt);
   const auto layout = prepare(drawn.options, of_all).run;
   history_recorder recorder(layout, drawn.message_crashes);
-  std::map<std::size_t, std::shared_ptr<memory_ledger>> ledgers;  // they outlive the processes
+  host_ledgers ledgers(drawn, recorder.history());
   std::map<std::size_t, std::shared_ptr<survivor_log>> sums;
   std::uint64_t starts = 0;
   simulated_organiser organiser(drawn.options);
@@ -240,7 +268,7 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
                               : drawn.options;
     own.resumed = with_other_sites(std::move(resumed), options);
     if (drawn.plug) drawn.plug(own, host);
-    own.ledger = ledgers.try_emplace(host, std::make_shared<memory_ledger>()).first->second;
+    own.ledger = ledgers.at_start(host, own.resumed != nullptr);
     auto run = prepare(options, std::move(own)).run;
     run.checkpoint_notes[nodes_note] = std::to_string(options.nodes);
     run.home = std::make_shared<const residence>(options.hosts.list, host, run.graph->nodes(),
@@ -275,6 +303,7 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
   } catch (const std::exception& e) {
     recorder.history().exceptions.emplace_back(e.what());
   }
+  ledgers.at_end();
   return std::move(recorder.history());
 }
 

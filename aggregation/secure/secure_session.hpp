@@ -32,7 +32,7 @@ struct secure_session {
 };
 
 /// The most integers in one input.
-inline constexpr std::size_t secure_dimension_max = std::size_t{1} << 26U;
+inline constexpr std::size_t secure_dimension_max = (std::size_t{1} << 27U) + 2;
 
 /// Whether the terms are secure, there is an id for each member, and the dimension is from 1 to
 /// `secure_dimension_max`.

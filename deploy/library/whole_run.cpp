@@ -486,8 +486,6 @@ void whole_run::complete(run_result outcome, bool external) {
   if (auto& own = result.host_model; part_ && own)
     own->parameters = part_->whole_of(own->parameters);
   if (result.privacy) record_privacy(*result.privacy, input_);
-  if (auto text = clipping_warning(result); !text.empty())
-    result.warn(run_cause::sums_clipped, std::move(text));
   if (auto text = non_finite_updates_warning(result); !text.empty())
     result.warn(run_cause::silent_node, std::move(text));
   if (auto text = untrained_rounds_warning(result); !text.empty())

@@ -30,11 +30,8 @@ void whole_run::emit_rounds(actors::run_settings& settings) {
   const auto counters = ready_.run.counters;
   if (!settings.virtual_time) counters->phases.clock = transports::now;
   settings.on_round = [this, counters, next = std::move(settings.on_round), seconds = 0.0,
-                       waited = 0.0, has_clipped = false](const round_report& report) mutable {
+                       waited = 0.0](const round_report& report) mutable {
     if (next) next(report);
-    // At once, because a restart loses the count that the last warning gives.
-    if (counters->bucket_values_clipped > 0 && !std::exchange(has_clipped, true))
-      emit({.what = run_event::kind::warning, .why = {run_cause::sums_clipped}});
     auto event = closing_event(report);
     const double busy = static_cast<double>(counters->phases.busy) / 1e9;
     const double training = static_cast<double>(counters->phases.training) / 1e9;

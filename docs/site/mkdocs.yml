@@ -330,5 +330,6 @@ nav:
           - docs/decisions/0065-one-set-of-defaults.md
           - docs/decisions/0066-one-generation-of-toolchains.md
           - docs/decisions/0067-one-life-cycle.md
+          - docs/decisions/0068-sums-with-weights-and-signed-spending.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -22,8 +22,7 @@ def run(starling: str, swarm: str, *words: str) -> Any:
 def main() -> int:
     starling = sys.argv[1] if len(sys.argv) > 1 else "starling"
     secure = run(starling, "secure.yaml")
-    # In a secure sum all hospitals weigh the same, because row counts stay private.
-    plain = run(starling, "swarm.yaml", "--set", "aggregation.weights.samples=false")
+    plain = run(starling, "swarm.yaml")
     print(f"{'':12}{'plain':>8}{'secure':>8}")
     agree = secure["secure_aggregation"]["missing"] == 0
     for seen, masked in zip(plain["held_out"]["members"], secure["held_out"]["members"]):

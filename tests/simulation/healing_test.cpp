@@ -6,6 +6,7 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/reports/host_presence.hpp"
 #include "actors/core/round/resting.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
@@ -137,6 +138,26 @@ TEST_CASE("life cycle: each invariant fails without its guard") {
       invariant::one_model, healing_swarm("ring", private_rows, 4, 3), [](actors::scenario& drawn) {
         drawn.tamper = [](actors::plan& run) { run.options.hosts.agree_on_model = false; };
       });
+}
+
+TEST_CASE("privacy: a host that returns without its ledger signs all that it has spent") {
+  for (const char* topology : {"mesh", "star", "ring"}) {
+    CAPTURE(topology);
+    auto drawn = healing_swarm(topology, private_rows, 4);
+    drawn.host_faults.push_back({fault_kind::restart, 2, 14500ms, 1s});
+    for (const auto& result : healed_results(drawn, 4)) CHECK(result.succeeded());
+  }
+  // A root without its state has the rounds repeated, and so could spend its budget again.
+  auto drawn = healing_swarm("star", private_rows, 4);
+  drawn.host_faults.push_back({fault_kind::restart, 0, 14500ms, 1s});
+  drawn.options.hosts.continue_with = host_rule::quorum;
+  fails_without(invariant::spent_once, drawn, [](actors::scenario& unguarded) {
+    unguarded.tamper = [](actors::plan& run) {
+      auto terms = *run.agreement;
+      terms.in_federation = true;
+      run.agreement = std::make_shared<const actors::agreement_terms>(std::move(terms));
+    };
+  });
 }
 
 TEST_CASE("life cycle: the record has only the rounds that a private site has trained") {

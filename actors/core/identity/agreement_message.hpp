@@ -26,7 +26,10 @@ struct agreement_terms {
   /// The model as it is saved, where only a part of it is trained; empty: as it is.
   std::function<messages::tensor(const messages::tensor&)> whole_model{};
   std::string quorum_settings{};  ///< For `settings`, if the run takes `host_rule::quorum` later.
-  bool hides_figures = false;     ///< Of the swarm's model: only a site's policy may release them.
+  /// The site then releases the final figures, and signs the privacy that it has spent.
+  bool in_federation = false;
+  std::size_t smallest_cell = 0;      ///< Figures of fewer examples stay here.
+  std::string process_nonce = nonce;  ///< Fresh also in a process that resumes.
 };
 
 /// The rounds in which other hosts have used a trained update of a site.

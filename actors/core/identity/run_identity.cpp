@@ -30,8 +30,8 @@ bool combines_node_models(const plan& run) {
 
 bool pools_final_figures(const plan& run) {
   const auto& o = run.options;
-  return !o.privacy.hides_test_set() && !o.secure_aggregation.enabled && !run.best_wins() &&
-         !keeps_personal_layers(o) && !(run.agreement && run.agreement->hides_figures);
+  return !o.privacy.hides_test_set() && !run.best_wins() && !keeps_personal_layers(o) &&
+         !(run.agreement && run.agreement->in_federation);
 }
 
 bool may_stop_early(const round_options& rounds) {

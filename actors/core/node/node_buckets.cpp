@@ -77,7 +77,7 @@ void node::continue_bucket(time_point now, effects& out) {
 }
 
 void node::close_buckets(time_point now, effects& out) {
-  const auto rows = modules().announced_bucket_means(*plan_, round_.take());
+  const auto rows = modules().announced_bucket_means(*plan_, round_.take(), number_);
   std::size_t survivors = 0;
   for (const auto& row : rows) survivors += row.samples.value;
   const auto present = strategy_->parameters();

@@ -11,6 +11,9 @@
 
 namespace starling::actors {
 
+/// Among the notes of a checkpoint whose run has `plan::weighted_sums`.
+inline constexpr const char* weighted_sums_note = "weighted sums";
+
 /// Returns s, t and c of a swarm with their defaults filled in. They need not be secure.
 [[nodiscard]] aggregation::bucket_terms bucket_terms_of(const swarm_options& options);
 

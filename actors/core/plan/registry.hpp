@@ -77,8 +77,8 @@ struct registry {
   module_hook<std::unique_ptr<leaf_mask_stage>(messages::node_id, shared_plan)> mask_leaf{"secure"};
   module_hook<std::unique_ptr<peer_mask_stage>(messages::node_id, shared_plan)> mask_peer{"secure"};
   module_hook<std::unique_ptr<unmask_stage>(shared_plan)> unmask{"secure"};
-  module_hook<std::vector<messages::contribution>(const plan&, rows)> announced_bucket_means{
-      "secure"};
+  module_hook<std::vector<messages::contribution>(const plan&, rows, messages::round_number)>
+      announced_bucket_means{"secure"};
   module_hook<std::vector<messages::contribution>(const plan&, rows)> honest_bucket_means{"secure"};
   module_hook<messages::tensor(const plan&, messages::node_id, std::span<const messages::node_id>,
                                rows, const messages::tensor&)>

@@ -14,6 +14,7 @@
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/jury/defence.hpp"
 #include "actors/core/jury/suspicion.hpp"
+#include "actors/core/plan/bucket_layout.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/round_roster.hpp"
@@ -241,6 +242,12 @@ void choose_wide_statistics(plan& run, const plug_ins& own) {
   if (run.wide_statistics) run.checkpoint_notes[note] = "yes";
 }
 
+/// A stored run keeps the sums that it began with. Under privacy, all nodes weigh the same.
+void choose_weighted_sums(plan& run, const plug_ins& own) {
+  run.weighted_sums = run.options.secure_aggregation.enabled && !run.options.privacy.enabled() &&
+                      (!own.resumed || own.resumed->notes.contains(weighted_sums_note));
+}
+
 /// A change during the run passes the same checks as a swarm file that has it.
 auto check_of_changes(swarm_options options, plug_ins own) {
   own.resumed.reset();
@@ -374,6 +381,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   add_shard_owners(run, own);
   if (!run.objective) run.running_statistics = positions_in(running_statistics_of(out, own));
   choose_wide_statistics(run, own);
+  choose_weighted_sums(run, own);
   if (run.options.privacy.protects_members() && !run.running_statistics.empty()) {
     throw invalid_swarm("privacy.unit",
                         "noise would make the variances of batch normalisation negative: use group "

@@ -26,10 +26,11 @@ bool bucket_member::begin(const local_update& update) {
 bool bucket_member::start(const sum_inputs& inputs, messages::round_number last_round) {
   const auto& layout = *plan_->buckets;
   const auto& keys = *plan_->secure_keys;
-  auto begun = aggregation::secure_member::begin(
-      bucket_session(*plan_, layout.bucket_of(id_), inputs.round, inputs.base),
-      layout.position_of(id_), keys.identity().signing(), keys.entropy_for(inputs.number),
-      last_round);
+  auto session = bucket_session(*plan_, layout.bucket_of(id_), inputs.round, inputs.base);
+  if (session.dimension != inputs.words.size()) return false;  // the sums have lost their weights
+  auto begun = aggregation::secure_member::begin(std::move(session), layout.position_of(id_),
+                                                 keys.identity().signing(),
+                                                 keys.entropy_for(inputs.number), last_round);
   if (!begun) return false;
   sum_.emplace(*std::move(begun));
   static_cast<void>(sum_->contribute(inputs.words));  // nothing is due before the shares arrive

@@ -84,6 +84,7 @@ std::optional<messages::contribution> bucket_peer::take() {
 void bucket_peer::exchange(archive& a) {
   bool has_sum = sum_.has_value();
   a(round_, member_, update_, early_, has_sum);
+  if (update_ && plan_->weighted_sums) a(update_->samples);
   if (!has_sum) return;
   if (!plan_->buckets->contains(id_)) return a.reject();
   if (a.reading())

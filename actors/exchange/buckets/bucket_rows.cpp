@@ -7,6 +7,7 @@
 
 #include "actors/core/plan/bucket_layout.hpp"
 #include "actors/exchange/buckets/bucket_sum.hpp"
+#include "actors/exchange/buckets/bucket_words.hpp"
 
 namespace starling::actors {
 
@@ -39,7 +40,9 @@ std::vector<double> parameter_sum(const bucket_contributions& members, std::size
 }  // namespace
 
 std::vector<contribution> announced_bucket_means(const plan& run,
-                                                 std::span<const contribution> announced) {
+                                                 std::span<const contribution> announced,
+                                                 messages::round_number round) {
+  const bool is_weighted = sums_carry_weights(run, round);
   std::vector<contribution> rows;
   for (const auto& entry : by_bucket(*run.buckets, announced)) {
     const auto& copies = entry.second;
@@ -47,7 +50,8 @@ std::vector<contribution> announced_bucket_means(const plan& run,
     const contribution* chosen = nullptr;
     std::ptrdiff_t most = 0;
     for (const auto* one : copies) {
-      if (one->samples.value < terms.threshold || one->samples.value > terms.size) continue;
+      const bool is_too_heavy = !is_weighted && one->samples.value > terms.size;
+      if (one->samples.value < terms.threshold || is_too_heavy) continue;
       const auto agreeing = std::ranges::count_if(copies, [one](const contribution* other) {
         return other->samples == one->samples && other->parameters == one->parameters;
       });

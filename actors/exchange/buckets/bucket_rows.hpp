@@ -13,7 +13,8 @@ namespace starling::actors {
 /// In a mesh, returns for each bucket the mean that most of its members have announced; of a tie,
 /// that of the first member. An announcement without samples says that its sender has no mean.
 [[nodiscard]] std::vector<messages::contribution> announced_bucket_means(
-    const plan& run, std::span<const messages::contribution> announced);
+    const plan& run, std::span<const messages::contribution> announced,
+    messages::round_number round);
 
 /// For simulated adversaries, returns the means of the buckets that hold none of them.
 [[nodiscard]] std::vector<messages::contribution> honest_bucket_means(

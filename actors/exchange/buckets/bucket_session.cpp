@@ -35,7 +35,7 @@ aggregation::secure_session bucket_session(const plan& run, std::size_t bucket,
   session.bucket = static_cast<std::uint32_t>(bucket);
   session.base_model = {base.digest()};
   session.terms = run.buckets->terms(bucket);
-  session.dimension = word_count(run, base);
+  session.dimension = word_count(run, base, round);
   for (const auto node : run.buckets->members(bucket)) {
     session.members.push_back(signer_of(run, node));
   }

@@ -28,9 +28,9 @@ void settle_bucket_model(plan& run) {
                         "secure aggregation sums the changes of one common float32 model, and "
                         "these members do not start from one");
   }
-  if (run.initial.size() > aggregation::secure_dimension_max) {
-    throw invalid_swarm(key, "secure aggregation sums at most " +
-                                 std::to_string(aggregation::secure_dimension_max) +
+  constexpr auto parameters_max = (aggregation::secure_dimension_max - 2) / 2;  // with weights
+  if (run.initial.size() > parameters_max) {
+    throw invalid_swarm(key, "secure aggregation sums at most " + std::to_string(parameters_max) +
                                  " parameters, and the model has " +
                                  std::to_string(run.initial.size()) +
                                  "; train fewer with strategy.trainable");

@@ -23,9 +23,9 @@ constexpr int requests_per_deadline = 5;
 }  // namespace
 
 messages::contribution bucket_row(const plan& run, std::size_t bucket, messages::tensor mean,
-                                  std::size_t survivors) {
-  const auto weight = run.options.aggregation.weights.samples ? static_cast<double>(survivors) : 1;
-  return {run.buckets->members(bucket).front(), std::move(mean), {survivors}, weight};
+                                  std::uint64_t samples) {
+  const auto weight = run.options.aggregation.weights.samples ? static_cast<double>(samples) : 1;
+  return {run.buckets->members(bucket).front(), std::move(mean), {samples}, weight};
 }
 
 bucket_sum::bucket_sum(std::shared_ptr<const plan> shared, std::size_t bucket,
@@ -141,7 +141,8 @@ void bucket_sum::take_sum() {
   const auto members = plan_->buckets->members(bucket_);
   for (const auto position : sum->survivors) survivors_.push_back(members[position]);
   auto mean = mean_model(*plan_, base_, sum->sum, survivors_.size(), round_);
-  row_ = bucket_row(*plan_, bucket_, std::move(mean), survivors_.size());
+  row_ = bucket_row(*plan_, bucket_, std::move(mean),
+                    weight_of_sum(*plan_, base_, sum->sum, survivors_.size()));
   auto& counters = *plan_->counters;
   counters.buckets_summed.fetch_add(1, std::memory_order_relaxed);
   counters.bucket_dropouts.fetch_add(members.size() - survivors_.size(), std::memory_order_relaxed);

@@ -39,7 +39,7 @@ class bucket_sum {
   void give_up();
 
   [[nodiscard]] bool finished() const { return !combiner_; }
-  /// The bucket's mean model, in the name of its first member and weighted by its survivors. None
+  /// The bucket's mean model, in the name of its first member, with its weight. None
   /// until it has finished, and if it is missing.
   [[nodiscard]] const std::optional<messages::contribution>& row() const { return row_; }
   /// Whose updates `row` holds, ascending.
@@ -77,8 +77,8 @@ class bucket_sum {
   std::vector<std::optional<std::pair<aggregation::member_index, messages::bucket_packet>>> inputs_;
 };
 
-/// Returns what a rule sees of a bucket: `survivors` is all that weighs, not their examples.
+/// Returns what a rule sees of a bucket: `samples` is its `weight_of_sum`.
 [[nodiscard]] messages::contribution bucket_row(const plan& run, std::size_t bucket,
-                                                messages::tensor mean, std::size_t survivors);
+                                                messages::tensor mean, std::uint64_t samples);
 
 }  // namespace starling::actors

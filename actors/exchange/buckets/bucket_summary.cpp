@@ -36,6 +36,12 @@ secure_aggregation_summary summarise_buckets(const plan& run) {
           .packets_rejected = counted.bucket_packets_rejected};
 }
 
+std::string clipping_failure(const plan& run) {
+  return std::to_string(run.counters->bucket_values_clipped) +
+         " values of updates are too large for a secure sum: raise secure_aggregation.range, or "
+         "lower the learning rate";
+}
+
 std::vector<std::string> bucket_warnings(const plan& run) {
   const auto& counted = *run.counters;
   std::vector<std::string> warnings;

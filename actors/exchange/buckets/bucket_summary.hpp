@@ -11,4 +11,7 @@ namespace starling::actors {
 /// One sentence for each way in which the sums of this process were not what was meant.
 std::vector<std::string> bucket_warnings(const plan& run);
 
+/// Why a run fails whose updates have exceeded the range.
+[[nodiscard]] std::string clipping_failure(const plan& run);
+
 }  // namespace starling::actors

@@ -8,6 +8,7 @@
 
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
+#include "actors/exchange/buckets/weighted_words.hpp"
 #include "aggregation/secure/bucket_terms.hpp"
 #include "aggregation/secure/fixed_point_scale.hpp"
 #include "messages/types/random.hpp"
@@ -65,7 +66,7 @@ double wide_unit(const swarm_options& options) {
   return options.secure_aggregation.range.value_or(bucket_range_default);
 }
 
-std::vector<std::int32_t> clipped_words(const plan& run, const local_update& update) {
+weighted_words::encoded clipped_words(const plan& run, const local_update& update) {
   const auto from = update.base.values();
   const auto to = update.parameters.values();
   std::vector<float> change(from.size());
@@ -80,11 +81,30 @@ std::vector<std::int32_t> clipped_words(const plan& run, const local_update& upd
   }
   const auto clipped =
       bucket_scale(run.options).quantise(change, std::span(words).first(change.size()));
+  const bool coarse = is_coarse(change, words, bucket_scale(run.options).factor());
+  return {std::move(words), clipped, coarse};
+}
+
+weighted_words weighted_words_of(const plan& run) {
+  return {bucket_terms_of(run.options).size, 1 / bucket_scale(run.options).factor()};
+}
+
+weighted_words::encoded words_with_weight(const plan& run, const local_update& update) {
+  return weighted_words_of(run).encode(update.base.values(), update.parameters.values(),
+                                       rounded_weight(update.samples.value));
+}
+
+/// A clipped update would bend the model of hosts that go on when this one fails.
+std::vector<std::int32_t> unless_clipped(const plan& run, weighted_words::encoded update) {
   ++run.counters->bucket_updates;
-  if (clipped == 0 && is_coarse(change, words, bucket_scale(run.options).factor()))
-    ++run.counters->bucket_updates_coarse;
-  run.counters->bucket_values_clipped.fetch_add(clipped, std::memory_order_relaxed);
-  return words;
+  if (update.clipped == 0 && update.is_coarse) ++run.counters->bucket_updates_coarse;
+  run.counters->bucket_values_clipped.fetch_add(update.clipped, std::memory_order_relaxed);
+  if (update.clipped > 0) std::ranges::fill(update.words, 0);
+  return std::move(update.words);
+}
+
+bool has_weights(const messages::tensor& base, std::span<const std::int32_t> sum) {
+  return sum.size() == weighted_word_count(base.size());
 }
 
 }  // namespace
@@ -94,7 +114,14 @@ double word_unit(const plan& run, messages::round_number round) {
   return 1 / bucket_scale(run.options).factor();
 }
 
-std::size_t word_count(const plan& run, const messages::tensor& base) {
+bool sums_carry_weights(const plan& run, messages::round_number round) {
+  return run.weighted_sums && !(run.presence && run.presence->has_unweighted_sums) &&
+         run.live.rules->at(round)->is_mean_by_examples;
+}
+
+std::size_t word_count(const plan& run, const messages::tensor& base,
+                       messages::round_number round) {
+  if (sums_carry_weights(run, round)) return weighted_word_count(base.size());
   return base.size() + wide_positions(run).size();
 }
 
@@ -107,19 +134,22 @@ std::vector<std::int32_t> update_words(const plan& run, messages::node_id node,
   if (!fits) return {};
   const bool attacks = run.lies(node) && update.round >= options.adversaries.from_round;
   if (attacks && options.adversaries.in_bucket == bucket_attack::random_words) {
-    return random_words(word_count(run, update.base),
+    return random_words(word_count(run, update.base, update.round),
                         messages::substream(options.seed, "words", node.value, update.round.value));
   }
+  const bool is_weighted = sums_carry_weights(run, update.round);
+  if (attacks && is_weighted) return words_with_weight(run, update).words;
   if (attacks) {
     auto words = unclipped_words(update, word_unit(run, update.round));
-    words.resize(word_count(run, update.base));
+    words.resize(word_count(run, update.base, update.round));
     return words;
   }
   if (!update.parameters.all_finite()) {
     ++run.counters->bucket_updates_non_finite;
     return {};
   }
-  if (!run.shared_noise_unit) return clipped_words(run, update);
+  if (is_weighted) return unless_clipped(run, words_with_weight(run, update));
+  if (!run.shared_noise_unit) return unless_clipped(run, clipped_words(run, update));
   if (!update.exact || update.exact->unit != word_unit(run, update.round) ||
       update.exact->values.size() != update.base.size()) {
     throw std::logic_error("an update with shared noise lacks its exact integers");
@@ -142,6 +172,11 @@ messages::tensor mean_model(const messages::tensor& base, std::span<const std::i
 messages::tensor mean_model(const plan& run, const messages::tensor& base,
                             std::span<const std::int32_t> sum, std::size_t count,
                             messages::round_number round) {
+  if (has_weights(base, sum)) {
+    auto weighted = messages::tensor::uninitialised(base.size());
+    weighted_words_of(run).decode(base.values(), sum, weighted.mutate());
+    return weighted;
+  }
   auto model = mean_model(base, sum, count, word_unit(run, round));
   const double step = wide_unit(run.options) / static_cast<double>(count);
   const auto to = model.mutate();
@@ -149,6 +184,12 @@ messages::tensor mean_model(const plan& run, const messages::tensor& base,
   for (const auto i : wide_positions(run))
     to[i] = static_cast<float>(to[i] + step * *second_word++);
   return model;
+}
+
+std::uint64_t weight_of_sum(const plan& run, const messages::tensor& base,
+                            std::span<const std::int32_t> sum, std::size_t count) {
+  return std::max<std::uint64_t>(
+      count, has_weights(base, sum) ? weighted_words_of(run).total_weight(sum) : 0);
 }
 
 }  // namespace starling::actors

@@ -19,10 +19,17 @@ inline constexpr double bucket_range_default = 64;
 /// Returns the change of a parameter that the integer 1 stands for.
 [[nodiscard]] double word_unit(const plan& run, messages::round_number round);
 
-/// One for each parameter, and with `plan::wide_statistics` another for each running statistic.
-[[nodiscard]] std::size_t word_count(const plan& run, const messages::tensor& base);
+/// Whether the sums of this round are `weighted_words`. Between hosts that can end at any time, so
+/// a sum asks once, and then goes by the number of its words.
+[[nodiscard]] bool sums_carry_weights(const plan& run, messages::round_number round);
 
-/// Returns the integers that `node` masks. A simulated adversary ignores the range.
+/// Without weights: one for each parameter, and with `plan::wide_statistics` another for each
+/// running statistic.
+[[nodiscard]] std::size_t word_count(const plan& run, const messages::tensor& base,
+                                     messages::round_number round);
+
+/// Returns the integers that `node` masks. An honest update that exceeds the range is counted, and
+/// becomes one that changes nothing. A simulated adversary ignores the range.
 ///
 /// Shape:  `word_count`; empty if the update is not float32 or has another size than its base.
 /// Throws: logic_error if an honest update with shared noise lacks its exact integers.
@@ -37,5 +44,8 @@ inline constexpr double bucket_range_default = 64;
 [[nodiscard]] messages::tensor mean_model(const plan& run, const messages::tensor& base,
                                           std::span<const std::int32_t> sum, std::size_t count,
                                           messages::round_number round);
+/// What that model weighs: the examples of its updates, and at least their `count`.
+[[nodiscard]] std::uint64_t weight_of_sum(const plan& run, const messages::tensor& base,
+                                          std::span<const std::int32_t> sum, std::size_t count);
 
 }  // namespace starling::actors

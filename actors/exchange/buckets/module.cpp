@@ -1,4 +1,5 @@
 #include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/plan/bucket_layout.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/exchange/buckets/bucket_collector.hpp"
 #include "actors/exchange/buckets/bucket_keys.hpp"
@@ -41,11 +42,22 @@ void register_secure(registry& into) {
   into.snapshot.add([](const plan& run, archive& a) {
     if (run.secure_keys) a(*run.secure_keys);
   });
+  into.checkpoint_notes.add([](const plan& run, std::map<std::string, std::string>& notes) {
+    if (run.weighted_sums && !(run.presence && run.presence->has_unweighted_sums))
+      notes[weighted_sums_note] = "yes";
+  });
+  into.round_closed.add([](const plan& run, round_report&, std::optional<stop_reason>& stop) {
+    if (run.counters->bucket_values_clipped > 0) stop = stop_reason::node_failed;
+  });
   into.summarise.add([](const plan& run, run_result& result) {
     if (!run.buckets) return;
     result.secure_aggregation = summarise_buckets(run);
     for (auto& warning : bucket_warnings(run))
       result.warn(run_cause::sums_inexact, std::move(warning));
+    if (run.counters->bucket_values_clipped == 0) return;
+    result.stopped_by = stop_reason::node_failed;
+    result.detail = clipping_failure(run);
+    result.warn(run_cause::sums_clipped, result.detail);
   });
 }
 

@@ -64,6 +64,7 @@ host_table::host_table(std::shared_ptr<const plan> shared)
       usage_(plan_),
       removed_(*plan_),
       data_mark_(data_mark_of(*plan_)) {
+  if (plan_->buckets && plan_->agreement->key) totals_.emplace(*plan_);
   if (!plan_->resumed) return;
   if (plan_->resumed->notes.contains(earlier_defaults_note))
     plan_->presence->has_earlier_defaults = true;
@@ -320,6 +321,7 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
   if (from.connected || !is_sparse)
     usage_.hear(event.host, message->used, message->what != agreement_message::usage);
   removed_.hear(message->used_of_removed);
+  if (totals_) totals_->hear(event.host, *message);
   if (message->what == agreement_message::hello) hear_hello(event.host, *message);
   if (!expand(event.host, *message)) return std::nullopt;
   if (message->what == agreement_message::progress && message->number <= from.chunks)
@@ -337,6 +339,20 @@ void host_table::hear_hello(std::size_t host, const agreement_message& hello) {
   if (hello.established && is_of_same_key(data_mark_, hello.your_data) &&
       data_mark_ != hello.your_data)
     has_other_data_ = true;
+  // What the sender has kept of this host's spending has come before its hello.
+  const auto recoveries = plan_->privacy ? plan_->privacy->recoveries() : 0;
+  if (std::exchange(recoveries_told_, recoveries) != recoveries) introduce(std::nullopt);
+}
+
+void host_table::protect_figures(agreement_message& message, const std::vector<bool>& present) {
+  if (message.size < plan_->agreement->smallest_cell) {
+    message.size = 0;
+    message.loss = message.accuracy = {};
+  }
+  if (!totals_) return;
+  const bool is_tree = plan_->graph->aggregators() > 0;
+  totals_->mask(message, present, is_tree ? std::optional(plan_->home->root()) : std::nullopt);
+  totals_->hear(here_, message);
 }
 
 bool host_table::expand(std::size_t host, agreement_message& message) {
@@ -436,6 +452,7 @@ void host_table::introduce(std::optional<std::size_t> to) {
   hello.used = usage_.all();
   hello.used_of_removed = removed_.all();
   hello.own_data = data_mark_;
+  if (totals_) hello.bytes = totals_->public_key();
   if (to) hello.your_data = entries_[*to].data_mark;
   // With sparse links a hello stays with the neighbour, unless all need its forecast.
   if (plan_->home->is_sparse() && plan_->privacy && !std::exchange(has_flooded_hello_, true))
@@ -506,7 +523,7 @@ bool host_table::is_awaited(std::size_t host) const {
 }
 
 std::vector<host_statement> host_table::statements(
-    std::optional<agreement_message> entry::*which) const {
+    std::optional<agreement_message> entry::* which) const {
   std::vector<host_statement> all;
   for (std::size_t i = 0; i < size(); ++i) {
     if (const auto& said = entries_[i].*which) all.push_back({i, weight(i), &said->record});

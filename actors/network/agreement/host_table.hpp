@@ -10,6 +10,7 @@
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/reports/member_report.hpp"
 #include "actors/core/reports/run_result.hpp"
+#include "actors/network/agreement/figure_totals.hpp"
 #include "actors/network/agreement/record_choice.hpp"
 #include "actors/network/agreement/removed_sites.hpp"
 #include "actors/network/agreement/usage_tally.hpp"
@@ -43,7 +44,7 @@ class host_table {
     std::uint64_t chunks = 0;                            ///< Its latest progress.
     std::optional<agreement_message> short_signature{};  ///< Until this host has the same record.
     bool is_stopping = false;  ///< It has announced its stop, and has not left yet.
-    std::string data_mark{};  ///< The first `agreement_message::own_data` of this run.
+    std::string data_mark{};   ///< The first `agreement_message::own_data` of this run.
   };
 
   explicit host_table(std::shared_ptr<const plan> shared);
@@ -63,6 +64,10 @@ class host_table {
   /// Whether the run began with other data here than this process has.
   [[nodiscard]] bool has_other_data() const { return has_other_data_; }
   [[nodiscard]] const removed_sites& removed() const { return removed_; }
+  /// With secure aggregation, which hides the figures of single hosts; else null.
+  [[nodiscard]] const figure_totals* totals() const { return totals_ ? &*totals_ : nullptr; }
+  /// Makes this host's `evaluation` or `figures` fit to leave it.
+  void protect_figures(agreement_message& message, const std::vector<bool>& present);
   /// To one host, or to all. A report, signature or withdrawal is also this host's own entry.
   void send(agreement_message message, std::optional<std::size_t> to = std::nullopt);
   std::vector<host_message> take_messages() { return std::exchange(outbox_, {}); }
@@ -77,7 +82,7 @@ class host_table {
   /// The same, or it is expected back, or some report says that it is there.
   [[nodiscard]] bool is_awaited(std::size_t host) const;
   [[nodiscard]] std::vector<host_statement> statements(
-      std::optional<agreement_message> entry::*which) const;
+      std::optional<agreement_message> entry::* which) const;
 
   /// The result as this host alone sees it, with its privacy history.
   [[nodiscard]] agreement_message own_report(const run_result& result) const;
@@ -120,6 +125,8 @@ class host_table {
   round_set rested_;
   round_set trained_;
   removed_sites removed_;
+  std::optional<figure_totals> totals_;
+  std::uint64_t recoveries_told_ = 0;  ///< `privacy_account::recoveries` at the last forecast.
   messages::time_point share_usage_at_{};
   std::string data_mark_;
   bool has_other_data_ = false;

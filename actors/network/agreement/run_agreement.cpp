@@ -110,12 +110,15 @@ void run_agreement::hear(const host_event& event, time_point now) {
 
 void run_agreement::share_evaluation(std::uint64_t round,
                                      const evaluation_pool::figures& measured) {
-  evaluations_.add(here_, round, measured);
-  const agreement_message message{.what = agreement_message::evaluation,
-                                  .number = round,
-                                  .size = measured.examples,
-                                  .loss = measured.loss,
-                                  .accuracy = measured.accuracy};
+  agreement_message message{.what = agreement_message::evaluation,
+                            .number = round,
+                            .size = measured.examples,
+                            .loss = measured.loss,
+                            .accuracy = measured.accuracy};
+  std::vector<bool> present;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) present.push_back(hosts_.is_reachable(i));
+  hosts_.protect_figures(message, present);
+  evaluations_.add(here_, round, {message.loss.value(), message.accuracy.value(), message.size});
   for (const auto backup : root_candidates_) {
     if (backup != root_ && hosts_[backup].connected) hosts_.send(message, backup);
   }
@@ -131,6 +134,11 @@ bool run_agreement::has_evaluations(std::uint64_t round) const {
 }
 
 evaluation_pool::figures run_agreement::pooled(std::uint64_t round, bool with_absent) const {
+  if (const auto* totals = hosts_.totals()) {
+    auto all = totals->of_round(round, plan_->liars_tolerated({round}));
+    all.mean.is_stale = !sites_outside(all.included).empty();
+    return all.mean;
+  }
   std::vector<bool> counted;
   std::size_t sites = 0;
   for (std::size_t i = 0; i < hosts_.size(); ++i) {

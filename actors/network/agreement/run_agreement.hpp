@@ -110,6 +110,8 @@ class run_agreement final : public result_agreement {
   void take_agreed_model(run_result& result) const;
   void add_swarm_model(run_result& result) const;
   void add_pooled_figures(agreed_model& agreed, run_result& result) const;
+  void add_total_figures(agreed_model& agreed, run_result& result) const;
+  [[nodiscard]] std::vector<std::string> sites_outside(const std::vector<bool>& included) const;
 
   // Hosts that are stopped together: run_agreement_stop.cpp.
   /// False: no others can be agreed with, so this host is to leave at once.

@@ -177,11 +177,15 @@ messages::tensor run_agreement::model_to_evaluate() const {
 
 void run_agreement::share_figures(const figures& measured, time_point now) {
   constexpr int steps_for_evaluation = 6;  // it takes longer than any message
-  hosts_.send({.what = agreement_message::figures,
-               .size = measured.examples,
-               .text = record_.model_hash,
-               .loss = measured.loss,
-               .accuracy = measured.accuracy});
+  agreement_message message{.what = agreement_message::figures,
+                            .size = measured.examples,
+                            .text = record_.model_hash,
+                            .loss = measured.loss,
+                            .accuracy = measured.accuracy};
+  std::vector<bool> present;
+  for (const auto& site : record_.sites) present.push_back(site.state == "finished");
+  hosts_.protect_figures(message, present);
+  hosts_.send(std::move(message));
   due_ = now + steps_for_evaluation * plan_->options.hosts.finish_within;
   phase_ = phase::pooling;
 }
@@ -245,7 +249,29 @@ void run_agreement::add_swarm_model(run_result& result) const {
                                             std::to_string(nodes) + " nodes");
 }
 
+std::vector<std::string> run_agreement::sites_outside(const std::vector<bool>& included) const {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    if (hosts_.weight(i) > 0 && !included[i]) names.push_back(plan_->options.hosts.list[i].name);
+  }
+  return names;
+}
+
+void run_agreement::add_total_figures(agreed_model& agreed, run_result& result) const {
+  const auto all = hosts_.totals()->of_result(plan_->liars_tolerated({record_.rounds}));
+  if (std::isnan(all.mean.loss) && std::isnan(all.mean.accuracy)) return;
+  agreed.loss = all.mean.loss;
+  agreed.accuracy = all.mean.accuracy;
+  agreed.examples = all.mean.examples;
+  for (std::size_t i = 0; i < hosts_.size(); ++i)
+    agreed.hosts += all.included[i] && hosts_.weight(i) > 0 ? 1 : 0;
+  if (const auto silent = sites_outside(all.included); !silent.empty())
+    result.warn(run_cause::fewer_sites,
+                "the figures of the swarm's model lack those of " + messages::listed(silent));
+}
+
 void run_agreement::add_pooled_figures(agreed_model& agreed, run_result& result) const {
+  if (hosts_.totals() != nullptr) return add_total_figures(agreed, result);
   constexpr std::uint64_t examples_claimed_max = std::uint64_t{1} << 40U;
   evaluation_pool pool(hosts_.size());
   std::vector<std::string> silent;

@@ -50,7 +50,7 @@ class watched_strategy final : public optimizers::strategy {
     if (!keeps_updates_) return proposed;
     // A peer without a sum sends the common model, so an update that equals it tells nothing.
     if (history_->graph->aggregators() == 0 && proposed.parameters == base) return proposed;
-    history_->plain_updates.push_back({id_, round, proposed.parameters});
+    history_->plain_updates.push_back({id_, round, proposed.parameters, proposed.samples});
     return proposed;
   }
   void adopt(const messages::combination& heard, messages::round_number round) override {

@@ -52,6 +52,7 @@ enum class invariant : unsigned char {
   state_is_kept,
   work_is_saved,
   one_model,
+  spent_once,
 };
 
 inline constexpr auto invariant_names = std::to_array<std::string_view>({"RoundsIncrease",
@@ -92,8 +93,9 @@ inline constexpr auto invariant_names = std::to_array<std::string_view>({"Rounds
                                                                          "TrainedRounds",
                                                                          "StateIsKept",
                                                                          "WorkIsSaved",
-                                                                         "OneModel"});
-static_assert(invariant_names.size() == static_cast<std::size_t>(invariant::one_model) + 1);
+                                                                         "OneModel",
+                                                                         "SpentOnce"});
+static_assert(invariant_names.size() == static_cast<std::size_t>(invariant::spent_once) + 1);
 
 constexpr std::string_view to_string(invariant which) {
   return invariant_names[static_cast<std::size_t>(which)];

@@ -4,11 +4,17 @@
 #include <cmath>
 #include <map>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "actors/core/plan/bucket_layout.hpp"
+#include "actors/core/plan/residence.hpp"
 #include "actors/exchange/buckets/bucket_session.hpp"
+#include "actors/exchange/buckets/weighted_words.hpp"
+#include "actors/privacy/noise_plan.hpp"
 #include "aggregation/secure/secure_messages.hpp"
+#include "optimizers/privacy/accounting/accountant.hpp"
+#include "optimizers/privacy/ledger/privacy_ledger.hpp"
 
 namespace starling::actors {
 
@@ -152,6 +158,7 @@ class unmasking_checker {
     if (report.accepted == 0 || report.accepted != survivors.size()) return;
     const auto model = report.model.values();
     std::vector<double> mean(model.size());
+    double total = 0;
     for (const node_id node : survivors) {
       const auto& all = history_->plain_updates;
       const auto is_own = [&](const auto& one) {
@@ -161,11 +168,15 @@ class unmasking_checker {
       if (std::ranges::count_if(all, is_own) != 1) return;
       const auto update = std::ranges::find_if(all, is_own);
       if (update->parameters.size() != model.size()) return;
-      for (std::size_t i = 0; i < mean.size(); ++i) {
-        mean[i] += static_cast<double>(update->parameters.values()[i]) /
-                   static_cast<double>(survivors.size());
-      }
+      const double weight = history_->options.privacy.enabled()
+                                ? 1
+                                : static_cast<double>(rounded_weight(update->samples.value));
+      total += weight;
+      for (std::size_t i = 0; i < mean.size(); ++i)
+        mean[i] += weight * static_cast<double>(update->parameters.values()[i]);
     }
+    if (total == 0) return;
+    for (auto& value : mean) value /= total;
     const auto close = [](double expected, float found) {
       return std::abs(expected - static_cast<double>(found)) <=
              secure_mean_tolerance * std::max(1.0, std::abs(expected));
@@ -185,12 +196,54 @@ class unmasking_checker {
   bool rounds_may_repeat_ = false;
 };
 
+/// The steps of a lost ledger, but no more than are behind what has reached another host.
+std::vector<optimizers::gaussian_steps> released_steps(const run_history& history,
+                                                       const run_history::lost_ledger& lost) {
+  const residence home(history.options.hosts.list, lost.host, history.graph->nodes(),
+                       history.graph->aggregators());
+  std::set<round_number> rounds;
+  for (const auto& event : std::span(history.events).first(lost.events_before)) {
+    const auto* got = std::get_if<run_history::received>(&event.what);
+    if (got == nullptr || event.host == lost.host ||
+        got->message.from.value >= history.graph->nodes() ||
+        home.host_of(got->message.from) != lost.host)
+      continue;
+    if (const auto* update = std::get_if<messages::model_update>(&got->message.what))
+      rounds.insert(update->round);
+    if (const auto* masked = std::get_if<messages::bucket_packet>(&got->message.what))
+      rounds.insert(masked->round);
+  }
+  auto steps = lost.before;
+  const auto each = plan_noise(history.options).round.steps;
+  for (auto& one : steps) one.steps = std::min<std::uint64_t>(one.steps, each * rounds.size());
+  return steps;
+}
+
 }  // namespace
 
 void check_unmasking(const run_history& history, invariant_checks& checks) {
   if (!history.buckets) return;
   unmasking_checker checker(history, checks);
   for (const auto& event : history.events) checker.step(event);
+}
+
+void check_spent_once(const run_history& history, invariant_checks& checks) {
+  for (const auto& lost : history.lost_ledgers) {
+    const auto& name = history.options.hosts.list[lost.host].name;
+    const auto spent = optimizers::composed_steps(released_steps(history, lost), lost.after);
+    const double recount = optimizers::epsilon_spent(spent, history.options.privacy.delta);
+    for (const auto& result : history.results) {
+      if (!result.succeeded() || !result.agreed ||
+          !std::ranges::contains(result.agreed->signatures, name, &signed_result::signature::host))
+        continue;
+      constexpr double discretisation = 1e-3;
+      const double stated = result.agreed->record.epsilon.value();
+      checks.check(invariant::spent_once, stated >= recount * (1 - discretisation), [&] {
+        return "host " + name + " has lost its ledger, spent epsilon " + std::to_string(recount) +
+               ", and signed " + std::to_string(stated);
+      });
+    }
+  }
 }
 
 void check_epsilon(const run_history& history, invariant_checks& checks) {

@@ -12,6 +12,7 @@
 #include "actors/core/reports/run_result.hpp"
 #include "messages/types/time.hpp"
 #include "messages/vocabulary/round_messages.hpp"
+#include "optimizers/privacy/accounting/gaussian_steps.hpp"
 
 namespace starling::actors {
 
@@ -52,6 +53,14 @@ struct run_history {
     messages::node_id node;
     messages::round_number round;
     messages::tensor parameters;
+    messages::sample_count samples{};
+  };
+  /// A host has started again with an empty privacy ledger.
+  struct lost_ledger {
+    std::size_t host = 0;
+    std::size_t events_before = 0;
+    std::vector<optimizers::gaussian_steps> before{};  ///< What it had taken until then.
+    std::vector<optimizers::gaussian_steps> after{};   ///< And since.
   };
   /// A strategy has used examples for this round, or has changed its model.
   struct local_work {
@@ -82,6 +91,7 @@ struct run_history {
   /// With replays. Most carry heartbeats, so a slow run has many more of these than events.
   std::vector<envelope> envelopes{};
   std::vector<local_work> work{};  ///< On hosts; once for each node and round that it is asked for.
+  std::vector<lost_ledger> lost_ledgers{};
 
   [[nodiscard]] bool is_honest(messages::node_id id) const { return !is_adversary(options, id); }
 };

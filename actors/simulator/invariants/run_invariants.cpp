@@ -84,6 +84,7 @@ void check_history(const run_history& history, invariant_checks& checks) {
   check_agreement(history, checks);
   check_unmasking(history, checks);
   check_epsilon(history, checks);
+  check_spent_once(history, checks);
 }
 
 }  // namespace starling::actors

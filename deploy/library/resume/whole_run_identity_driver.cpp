@@ -44,13 +44,13 @@ void whole_run::identify_run() {
   actors::agreement_terms terms{actors::to_lines(lasting),
                                 run.resumed ? run.resumed->note("nonce") : ""};
   terms.quorum_settings = actors::to_lines(binding_settings(options_));
-  terms.hides_figures = !is_new_with_current_defaults_;  // in a federation
-  if (!messages::is_lowercase_hex(terms.nonce, 32)) {
-    if (sodium_init() < 0) throw std::runtime_error("libsodium cannot be used here");
-    std::array<std::byte, 16> fresh{};
-    randombytes_buf(fresh.data(), fresh.size());
-    terms.nonce = messages::to_hex(fresh);
-  }
+  terms.in_federation = !is_new_with_current_defaults_;
+  terms.smallest_cell = wishes_.host ? wishes_.host->smallest_cell : 0;
+  if (sodium_init() < 0) throw std::runtime_error("libsodium cannot be used here");
+  std::array<std::byte, 16> fresh{};
+  randombytes_buf(fresh.data(), fresh.size());
+  terms.process_nonce = messages::to_hex(fresh);
+  if (!messages::is_lowercase_hex(terms.nonce, 32)) terms.nonce = terms.process_nonce;
   if (state_.host) {
     const auto self = actors::modules().identity_of(*state_.host);
     terms.key = {self, &self->signing()};

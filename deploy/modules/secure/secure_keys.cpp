@@ -16,7 +16,8 @@ std::vector<key> secure_aggregation_keys() {
           {"secure_aggregation.enabled", set_by::anybody, hold::all_hosts, scope::programs_too},
           flag(),
           "Put the nodes in fixed buckets and mask their updates. The aggregation rule "
-          "then gets one mean per bucket, in which all nodes weigh the same.",
+          "then gets one mean per bucket. With `mean` and no privacy, nodes keep their weights. "
+          "Otherwise all weigh the same.",
           [](auto& o) { return &o.secure_aggregation.enabled; }),
       make_key(
           {"secure_aggregation.bucket_size", set_by::anybody, hold::all_hosts, scope::training},
@@ -33,8 +34,8 @@ std::vector<key> secure_aggregation_keys() {
                [](auto& o) { return &o.secure_aggregation.colluders; }),
       make_key({"secure_aggregation.range", set_by::anybody, hold::all_hosts, scope::training},
                or_word(real<double>({1e-9, 1e9}), "auto", "auto, or a positive number"),
-               "The change of each parameter in a round is clipped to plus or minus this "
-               "value. A smaller range is rounded more finely. `auto` is 64.",
+               "A run fails if a parameter changes by more than this in a round. Sums that carry "
+               "weights hold far more. A smaller range is rounded more finely. `auto` is 64.",
                [](auto& o) { return &o.secure_aggregation.range; }),
       retired_optional_switch(
           {wide_statistics_path, set_by::anybody, hold::all_hosts, scope::training})};

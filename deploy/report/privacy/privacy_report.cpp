@@ -115,14 +115,6 @@ std::optional<std::string> read_privacy(const nlohmann::json& run,
   return complaint;
 }
 
-std::string clipping_warning(const run_result& result) {
-  const auto clipped = result.secure_aggregation ? result.secure_aggregation->values_clipped : 0;
-  if (clipped == 0) return {};
-  return "secure aggregation has clipped " + std::to_string(clipped) +
-         " values of updates, so its means differ from the true ones: raise "
-         "secure_aggregation.range, or lower the learning rate";
-}
-
 std::map<std::string, std::string> privacy_notes(const privacy_summary& privacy) {
   // The steps are those of one start at one host. The history has all that the model holds.
   std::map<std::string, std::string> notes{{"privacy", guarantee_text(privacy, "")}};

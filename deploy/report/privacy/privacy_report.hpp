@@ -32,7 +32,4 @@ namespace starling::deploy {
 /// Returns the metadata of a model file.
 [[nodiscard]] std::map<std::string, std::string> privacy_notes(const privacy_summary& privacy);
 
-/// Empty unless secure aggregation has clipped values of this process.
-std::string clipping_warning(const run_result& result);
-
 }  // namespace starling::deploy

@@ -5,6 +5,7 @@ Usage: features_test.py STARLING [UNITTEST OPTION]…
 """
 import json
 import re
+import shutil
 import signal
 
 import swarm_case
@@ -41,6 +42,21 @@ class SecureSums(swarm_case.SwarmCase):
         judge(swarm)
         self.assertEqual(swarm.hosts[0].result()["per_round"][-1]["accepted"], 4)
 
+    def test_hosts_learn_only_the_totals_of_their_figures(self):
+        swarm = self.secure("star", 4)
+        swarm.settings["rounds"]["patience"] = 50
+        begin(swarm, 8)
+        swarm.wait_for_end()
+        results = [host.result() for host in swarm.hosts]
+        own = [one for result in results for one in result["held_out"]["members"]]
+        self.assertEqual([one["name"] for one in own], [host.name for host in swarm.hosts])
+        examples = sum(one["examples"] for one in own)
+        for result in results:
+            self.assertEqual(result["swarm_model"]["examples"], examples)
+            self.assertAlmostEqual(result["swarm_model"]["accuracy"],
+                                   sum(one["right"] for one in own) / examples, places=5)
+        self.assertIn("pooled_loss", results[0]["metrics"])
+
 
 class Boards(swarm_case.SwarmCase):
     def test_the_root_and_then_the_gateway_stop_and_return(self):
@@ -68,15 +84,40 @@ class Privacy(swarm_case.SwarmCase):
         found = json.loads(swarm.command("privacy", "ledger", ledger, "--json"))
         return found["epsilon"], sum(entry["steps"] for entry in found["entries"])
 
-    def test_epsilon_never_falls_and_covers_repeated_rounds(self):
-        swarm = self.swarm("ring", 4)
-        swarm.settings["privacy"] = {
-            "epsilon": 200, "noise_multiplier": 1, "sample_rate": 0.16, "rows": 200,
+    def private(self, topology, count, **budget):
+        swarm = self.swarm(topology, count)
+        swarm.settings["privacy"] = budget | {
+            "sample_rate": 0.16, "rows": 200,
             "classes": [f"k{label}" for label in range(CLASSES)],
             "columns": [{"name": f"x{column}", "mean": 0.25, "deviation": 0.45}
                         for column in range(CLASSES)]}
         swarm.settings["hosts"]["agree_on_model"] = True
         del swarm.settings["strategy"]["batch"]
+        return swarm
+
+    def test_a_majority_that_loses_its_ledgers_spends_its_budget_once(self):
+        swarm = self.private("mesh", 3, epsilon=8, ledger="own.ledger")
+        begin(swarm, 24)
+        swarm.reach(12)
+        lost = pick(swarm, 1, 2)
+        swarm.stop(*lost)
+        before = [self.read_ledger(swarm, host)[1] for host in lost]
+        for host in lost:
+            shutil.rmtree(host.folder / "own.ledger.signed")
+            for name in "own.ledger", "checkpoint":
+                (host.folder / name).unlink(missing_ok=True)
+        swarm.start(*lost)
+        swarm.wait_for_end()
+        for host, steps in zip(lost, before):
+            log = host.log.read_text(encoding="utf-8")
+            recovered, = re.findall(r"(\d+) steps are charged again", log)
+            self.assertGreaterEqual(int(recovered), steps)
+            epsilon, total = self.read_ledger(swarm, host)
+            self.assertLessEqual(total, STEPS * swarm.rounds_max)
+            self.assertGreaterEqual(host.result()["result_record"]["epsilon"], epsilon - 1e-6)
+
+    def test_epsilon_never_falls_and_covers_repeated_rounds(self):
+        swarm = self.private("ring", 4, epsilon=200, noise_multiplier=1)
         begin(swarm)
         reboot(swarm, pick(swarm, 2))
         swarm.stop(*swarm.hosts)

@@ -42,18 +42,33 @@ def test_values_that_stay_local_do_not_reach_a_private_model():
     assert (arrays["rows"], arrays["least"][0]) == (0, np.inf)
 
 
-def test_secure_aggregation_warns_of_clipped_updates():
-    class Leaping:
-        def get_parameters(self, config):
-            return [np.zeros(1, "f4")]
+class Leaping:
+    """Each node proposes one large number, with its own count of examples."""
 
-        def fit(self, parameters, config):
-            return [parameters[0] + 1000], 1, {}
+    def __init__(self, node):
+        self.value, self.examples = 40000 + 1000 * node, [3049, 60, 60, 60][node]
 
-    swarm = starling.Swarm(nodes=4, topology={"kind": "star"}, secure_aggregation={"enabled": True})
-    with pytest.warns(UserWarning, match="raise secure_aggregation.range"):
-        result = swarm.train(lambda node: Leaping(), rounds=1, virtual_time=True)
-    assert result.figures["secure_aggregation"]["values_clipped"] == 4
+    def get_parameters(self, config):
+        return [np.zeros(1, "f4")]
+
+    def fit(self, parameters, config):
+        return [np.full(1, self.value, "f4")], self.examples, {}
+
+
+@pytest.mark.parametrize("topology", ["star", "mesh"])
+def test_secure_aggregation_keeps_the_weights_and_large_values(topology):
+    swarm = starling.Swarm(nodes=4, topology={"kind": topology},
+                           coordination={"mode": "vote"} if topology == "mesh" else {},
+                           secure_aggregation={"enabled": True})
+    result = swarm.train(Leaping, rounds=2, virtual_time=True)
+    assert result.parameters[0][0] == pytest.approx(40000 + 60 * 6000 / 3180, abs=0.01)
+
+
+def test_secure_aggregation_fails_rather_than_clip_an_update():
+    swarm = starling.Swarm(nodes=4, topology={"kind": "star"}, secure_aggregation={"enabled": True},
+                           aggregation={"weights": {"samples": False}})
+    with pytest.raises(starling.RunFailed, match="raise secure_aggregation.range"):
+        swarm.train(Leaping, rounds=3, virtual_time=True)
 
 
 def test_a_clients_own_epsilon_does_not_replace_the_runs():

@@ -9,6 +9,7 @@
 #include "actors/network/host/wire/announcement.hpp"
 #include "actors/network/host/wire/proposed_round.hpp"
 #include "actors/network/host/wire/retry_delay.hpp"
+#include "actors/privacy/signed_spending.hpp"
 #include "messages/assertion.hpp"
 
 namespace starling::actors {
@@ -53,7 +54,7 @@ void courier::wake(courier_environment::timer which) {
 }
 
 void courier::carry_out(courier_order order) {
-  announce_new_rule();
+  announce_news();
   const auto tell = [this](messages::dispatch what) {
     admitted_ ? stream_.tell(std::move(what)) : count(peer_.totals().frames_dropped);
   };
@@ -111,7 +112,7 @@ void courier::closed(connection_id which) {
 void courier::tick() {
   const bool relayed = peer_.listed().is_seat() && peer_.here().is_seat();
   stream_.tick();
-  announce_new_rule();
+  announce_news();
   keep_out();
   if (!dials_ && remote_ == 0 && (gone_ == 0 || has_dialled_back_)) connect();
   relay_.closing = relay_.closing || peer_.io->now() >= relay_.expires;
@@ -259,8 +260,10 @@ void courier::begin() {
   if (!settings) admit();
 }
 
-void courier::announce_new_rule() {
-  if (admitted_ && gate_.has_new_rule()) announce(settings_topic, gate_.announcement());
+void courier::announce_news() {
+  if (!admitted_) return;
+  if (gate_.has_new_rule()) announce(settings_topic, gate_.announcement());
+  if (const auto spent = spending_.news(); !spent.empty()) announce(spending_topic, spent);
 }
 
 void courier::announce(std::string_view topic, const std::string& content) {
@@ -325,6 +328,8 @@ bool courier::conclude_comparison(const input_comparison::findings& found) {
 void courier::admit() {
   STARLING_ASSERT(remote_ != 0, "a courier admits a host without a connection");
   admitted_ = true;
+  // First, so that a host which has lost its ledger knows that before it trains.
+  if (const auto spent = spending_.greeting(); !spent.empty()) announce(spending_topic, spent);
   if (const auto sections = gate_.line().differing_sections(); !sections.empty())
     peer_.report("its swarm file differs in " + sections, run_cause::settings_differ);
   if (auto* own = peer_.counted()) own->connected = gate_.rejected_there() ? 0 : 1;
@@ -434,6 +439,7 @@ void courier::route(messages::dispatch what) {
   } else if (auto* notices = std::get_if<messages::notices>(&what)) {
     io.to_muster(host_told_notices{peer_.host, std::move(*notices)});
   } else if (auto* posted = std::get_if<messages::posting>(&what)) {
+    if (posted->topic == spending_topic) return spending_.hear(content_of(*posted));
     io.to_muster(host_posted{peer_.host, std::move(*posted)});
   } else if (auto* called = std::get_if<messages::call_frame>(&what)) {
     io.to_muster(host_called{peer_.host, std::move(*called)});

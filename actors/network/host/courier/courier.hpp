@@ -8,6 +8,7 @@
 #include "actors/network/host/courier/host_dialer.hpp"
 #include "actors/network/host/courier/host_stream.hpp"
 #include "actors/network/host/courier/peer_gate.hpp"
+#include "actors/network/host/courier/spending_exchange.hpp"
 
 namespace starling::actors {
 
@@ -49,7 +50,7 @@ class courier {
                const messages::agreement_pair& own, bool answer);
   void begin();
   /// Hosts that do not meet the one with the earlier defaults learn of them in this way.
-  void announce_new_rule();
+  void announce_news();
   void announce(std::string_view topic, const std::string& content);
   /// Tells the muster of the connection, and lets updates pass.
   void admit();
@@ -75,6 +76,7 @@ class courier {
   peer_gate gate_{peer_};
   host_dialer dialer_{peer_};
   evidence_keeper evidence_{peer_};
+  spending_exchange spending_{peer_};
   host_stream stream_;
   guest_relay relay_{.closing = true};
   std::optional<messages::agreement_pair> offered_;  ///< For the greeting that was sent last.

@@ -142,13 +142,23 @@ rejection peer_gate::reject_release() {
 std::string peer_gate::announcement() {
   const auto rule = rule_settings(*peer_.run);
   has_told_earlier_defaults_ = rule.contains(earlier_defaults_setting);
+  has_told_weighted_sums_ = peer_.run->weighted_sums && !shows_unweighted_sums(rule);
   const auto& binding = peer_.settings.binding;
   STARLING_ASSERT(inputs_ && binding, "a host without settings announces them");
   return inputs_->offers() + announced_settings(*binding) + to_lines(rule) + announced_runs();
 }
 
 bool peer_gate::has_new_rule() const {
+  if (has_told_weighted_sums_ && peer_.run->presence->has_unweighted_sums) return true;
   return peer_.settings.binding && !has_told_earlier_defaults_ && has_earlier_defaults(*peer_.run);
+}
+
+void peer_gate::follow_sums(const setting_map& theirs) {
+  const auto& run = *peer_.run;
+  if (!run.weighted_sums || peer_.listed().is_seat() || !shows_unweighted_sums(theirs) ||
+      run.presence->has_unweighted_sums.exchange(true))
+    return;
+  peer_.report("has the secure sums of release 0.5.0, so all nodes weigh the same in this run");
 }
 
 /// A guest has no say in the rule.
@@ -237,6 +247,7 @@ bool peer_gate::accept_settings(const std::string& lines) {
   }
   if (keys.empty()) {
     follow_defaults(announced);
+    follow_sums(announced);
     return true;
   }
   count(peer_.totals().failures[connection_failure::settings]);

@@ -37,7 +37,7 @@ class peer_gate {
   bool take_rejection(const messages::dispatch& what);
   /// The lines with which this host begins a connection. It must have binding settings.
   [[nodiscard]] std::string announcement();
-  /// Whether this host has taken the earlier defaults since its last `announcement`.
+  /// Whether this host has taken the earlier defaults or sums since its last `announcement`.
   [[nodiscard]] bool has_new_rule() const;
   /// Whether the other host is admitted with these announced lines.
   bool accept_settings(const std::string& lines);
@@ -58,6 +58,7 @@ class peer_gate {
   /// Reports that the other host runs a release before 0.5.0.
   rejection reject_release();
   void follow_defaults(const setting_map& theirs);
+  void follow_sums(const setting_map& theirs);
   [[nodiscard]] std::string announced_runs() const;
   [[nodiscard]] std::string present_run() const;
   /// Empty unless one of the two hosts has finished the run that the other continues.
@@ -69,6 +70,7 @@ class peer_gate {
   std::optional<input_comparison> inputs_;
   input_comparison::findings reported_inputs_;
   bool has_told_earlier_defaults_ = false;
+  bool has_told_weighted_sums_ = false;
   bool has_finished_ =
       false;  ///< The other host has said that of the run which this one continues.
   bool has_other_data_ = false;  ///< It is rejected for that.

@@ -13,12 +13,24 @@ namespace starling::actors {
 inline constexpr const char* rule_setting = "continue with";
 /// Likewise, if the host's run has the earlier defaults.
 inline constexpr const char* earlier_defaults_setting = "earlier defaults";
+/// With secure aggregation: whether the sums carry weights, "yes" or "no". It is "open" before the
+/// run. A host of release 0.5.0 has no such line.
+inline constexpr const char* weighted_sums_setting = "weighted sums";
 
-/// What a host says of its rule for enough hosts.
+/// Whether a host that has announced `theirs` cannot take part in sums that carry weights.
+inline bool shows_unweighted_sums(const setting_map& theirs) {
+  const auto said = theirs.find(weighted_sums_setting);
+  return said == theirs.end() || said->second == "no";
+}
+
+/// What a host says of its rule for enough hosts, and of its secure sums.
 inline setting_map rule_settings(const plan& run) {
   const char* rule = has_new_default(run.options, rule_key) ? "default" : "majority";
   setting_map lines{{rule_setting, needs_majority(run) ? rule : "quorum"}};
   if (has_earlier_defaults(run)) lines[earlier_defaults_setting] = "yes";
+  if (!run.options.secure_aggregation.enabled) return lines;
+  const bool is_weighted = run.weighted_sums && !run.presence->has_unweighted_sums;
+  lines[weighted_sums_setting] = is_weighted ? "yes" : run.buckets ? "no" : "open";
   return lines;
 }
 

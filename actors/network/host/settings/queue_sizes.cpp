@@ -22,7 +22,8 @@ queue_sizes queue_sizes_for(std::size_t model_bytes, std::size_t senders, std::s
 
 std::size_t model_bytes_of(const plan& shared) {
   if (shared.dimension == 0) return shared.between_hosts->largest_message;
-  const bool wide = shared.precision != messages::precision::float32;
+  const bool has_two_words = shared.weighted_sums && !shared.presence->has_unweighted_sums;
+  const bool wide = has_two_words || shared.precision != messages::precision::float32;
   return shared.dimension * (wide ? sizeof(double) : sizeof(float));
 }
 

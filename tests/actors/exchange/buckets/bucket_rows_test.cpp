@@ -16,7 +16,7 @@ contribution from(std::uint32_t node, float value, std::uint64_t samples = 4) {
 TEST_CASE("a bucket's row is the mean that most of its members announce") {
   const auto run = secure_plan(topology::mesh{}, 8, 1);
   const std::vector announced{from(0, 99), from(1, 5, 3), from(2, 1), from(3, 0, 0), from(4, 1)};
-  const auto rows = actors::announced_bucket_means(*run, announced);
+  const auto rows = actors::announced_bucket_means(*run, announced, {1});
   REQUIRE(rows.size() == 2);
   CHECK(number(rows[0].parameters) == 1);
   CHECK(rows[0].weight == 4);
@@ -27,7 +27,7 @@ TEST_CASE("a bucket's row is the mean that most of its members announce") {
 TEST_CASE("an announcement of fewer members than the threshold, or more than the bucket, is void") {
   const auto run = secure_plan(topology::mesh{}, 4, 1);
   const std::vector announced{from(0, 1, 0), from(1, 1, 2), from(2, 1, 5)};
-  CHECK(actors::announced_bucket_means(*run, announced).empty());
+  CHECK(actors::announced_bucket_means(*run, announced, {1}).empty());
 }
 
 TEST_CASE("adversaries see the honest buckets, and can make any mean of their own") {

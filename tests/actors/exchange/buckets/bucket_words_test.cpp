@@ -19,10 +19,12 @@ actors::local_update change_by(std::array<float, 3> change) {
 
 }  // namespace
 
-TEST_CASE("an honest change is clipped to the range, and four such changes do not wrap") {
+TEST_CASE(
+    "an update beyond the range is counted and changes nothing; four at its end do not wrap") {
   const auto run = secure_plan(topology::star{}, 4, 1, {.range = 2});
   CHECK(actors::update_words(*run, {0}, change_by({0.25F, -100, std::nanf("")})).empty());
-  const auto update = change_by({0.25F, -100, 0});
+  CHECK(actors::update_words(*run, {0}, change_by({0.25F, -100, 0})) == std::vector{0, 0, 0});
+  const auto update = change_by({0.25F, -2, 0});
   auto words = actors::update_words(*run, {0}, update);
   CHECK(run->counters->bucket_values_clipped == 1);
   for (auto& word : words) word = static_cast<std::int32_t>(std::int64_t{4} * word);
@@ -34,9 +36,9 @@ TEST_CASE("a running statistic has a second word, and is not clipped") {
   auto run = secure_plan(topology::star{}, 4, 1, {.range = 2});
   run->running_statistics = {1, 2};
   run->wide_statistics = true;
-  const auto update = change_by({100, -5937.25F, 0.5F});
+  const auto update = change_by({2, -5937.25F, 0.5F});
   auto words = actors::update_words(*run, {0}, update);
-  REQUIRE(words.size() == actors::word_count(*run, update.base));
+  REQUIRE(words.size() == actors::word_count(*run, update.base, {1}));
   for (auto& word : words) word = static_cast<std::int32_t>(std::int64_t{4} * word);
   CHECK(actors::mean_model(*run, update.base, words, 4, {1}) ==
         change_by({2, -5937.25F, 0.5F}).parameters);
