@@ -76,7 +76,7 @@ constexpr auto cause_texts = std::to_array<cause_text>({
     {run_cause::began_again, "began_again",
      "the run has begun again, because the checkpoint did not fit the remaining sites"},
     {run_cause::sums_clipped, "sums_clipped",
-     "secure aggregation has clipped updates, so the result is wrong: raise "
+     "an update is too large for a secure sum: raise "
      "secure_aggregation.range"},
     {run_cause::sums_inexact, "sums_inexact",
      "secure aggregation has rounded away or left out updates: see secure_aggregation.range"},

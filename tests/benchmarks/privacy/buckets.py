@@ -41,10 +41,11 @@ def shared_noise(nodes: int, rate: float, **more: Any) -> Settings:
 
 
 def sixty_nodes(alpha: float = 1, **more: Any) -> Settings:
-    """15 buckets of 4 without noise, and 40 rounds of 5 steps."""
+    """15 buckets of 4 with equal weights and without noise, and 40 rounds of 5 steps."""
     return {"swarm": {"nodes": 60}, "rounds": {"max": 40},
             "strategy": {"kind": "sgd", "learning_rate": 0.2, "batch": 32, "local_steps": 5},
-            "data": {"partition": {"kind": "dirichlet", "alpha": alpha}}, **more}
+            "data": {"partition": {"kind": "dirichlet", "alpha": alpha}},
+            "aggregation": {"weights": {"samples": False}}, **more}
 
 
 def robust(byzantine: int) -> Settings:
@@ -61,8 +62,7 @@ ROWS = [
     Row("shared noise, five buckets, random words", shared_noise(
         20, 2.5, aggregation=robust(1), adversaries={"count": 1, "in_bucket": "random_words"}),
         91.3),
-    Row("not masked", sixty_nodes(secure_aggregation={"enabled": False},
-                                  aggregation={"weights": {"samples": False}})),
+    Row("not masked", sixty_nodes(secure_aggregation={"enabled": False})),
     Row("no attack", sixty_nodes(), -0.1, "not masked"),
     Row("random words", attacked(in_bucket="random_words"), -0.5, "no attack"),
     Row("random words against mean",

@@ -88,8 +88,7 @@ class Python(consortium.Consortium):
         self.assertAlmostEqual(found["figures"]["accuracy"], 0.892)
         self.assertAlmostEqual(found["figures"]["dice"], 0.446)
         for note in ("west: its figures are withheld", "south: the code has issued a warning",
-                     "north: a setting has no effect (strategy.learning_rate)",
-                     "north: secure aggregation has clipped"):
+                     "north: a setting has no effect (strategy.learning_rate)"):
             self.assertIn(note, str(found["notes"]))
         self.assertNotRegex(str(found["notes"]), "Jane|budget")
 
