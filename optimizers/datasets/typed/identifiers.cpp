@@ -147,7 +147,8 @@ class identifier_search {
                                             are_mostly(sample, looks_like_email_address));
     const bool may_fit_name = is_named && can_be_identifiers(sample, meaning);
     if (!is_certain && !may_fit_name &&
-        (meaning.what == name_kind::ordinary || !are_texts_or_codes(sample)))
+        (meaning.what == name_kind::ordinary || !are_texts_or_codes(sample) ||
+         has_few_values(sample)))
       return;
     auto numbers = number_values(column(position), rows_);
     if (may_fit_name && (meaning.is_explicit || numbers.values() >= values_by_name_min)) {
@@ -162,6 +163,16 @@ class identifier_search {
   static bool are_mostly(column_cells& sample, bool (*holds)(std::string_view)) {
     const auto& words = sample.coded().words;
     return 3 * std::ranges::count_if(words, holds) > 2 * std::ssize(words);
+  }
+
+  /// It spares most columns of categories a pass over all rows.
+  static bool has_few_values(column_cells& sample) {
+    constexpr std::size_t few = 5, rows_min = 200;
+    const auto& cells = sample.coded();
+    std::size_t filled = 0;
+    for (std::size_t i = 0; i < cells.words.size(); ++i)
+      filled += cells.are_missing[i] ? 0 : cells.counts[i];
+    return cells.words.size() <= few && filled >= rows_min;
   }
 
   static bool are_dates(column_cells& sample) {
