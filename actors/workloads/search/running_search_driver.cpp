@@ -51,7 +51,8 @@ void running_search::save(checkpoint& into) const {
 void running_search::complete(run_result& result) const {
   const std::scoped_lock lock(mutex_);
   if (has_coordinator_) {
-    const bool has_agreed_stop = result.agreed && result.stopped_by == stop_reason::interrupted;
+    const bool has_agreed_stop = result.agreed && !result.agreed->signatures.empty() &&
+                                 result.stopped_by == stop_reason::interrupted;
     add_search_outcome(has_agreed_stop ? entries_with_best(journal_, result.model) : journal_,
                        search_.terms, options_, result);
   } else {
