@@ -429,7 +429,8 @@ plan_review review_check(const run_plan& plan, const site_view& site, const revi
   require(!used.named.empty(), "a check needs data.variables");
   require(forbidden.empty(), "these columns may not be used: " + listed(forbidden));
   plan_review review{request_text(plan, site), {}};
-  review.terms = {.kind = plan.kind, .compares_cells = checks_cells(rules, data)};
+  review.terms.kind = plan.kind;
+  review.terms.compares_cells = checks_cells(rules, data);
   review_table(plan, rules, used, from, review);
   review.disclosure += release_statement(review.terms);
   return review;
