@@ -195,7 +195,8 @@ run_verdict verdict_in(const json& body, const std::string& id, bool approves) {
     verdict.seen = body.at("seen").get<std::string>();
   }
   const auto entries = body.value("overrule", json::array());
-  require(entries.is_array() && std::ranges::all_of(entries, &json::is_number_unsigned),
+  const auto is_index = [](const json& one) { return one.is_number_integer() && one >= 0; };
+  require(entries.is_array() && std::ranges::all_of(entries, is_index),
           "overrule: accepted: a list of the indexes of entries in the record");
   entries.get_to(verdict.overrules);
   return verdict;
