@@ -31,6 +31,7 @@ std::vector<std::string> faults_of(const scenario& drawn) {
   add_if(o.adversaries.count > 0, "byzantine");
   add_if(o.checkpoint.every > 0 && !drawn.on_hosts(), "resume");
   add_if(drawn.replay_rate > 0, "replay");
+  add_if(drawn.loses_ledger, "lost_ledger");
   add_if(!drawn.sites.empty(), "slow_links");
   for (const auto& fault : drawn.host_faults) names.emplace(to_string(fault.what));
   return {names.begin(), names.end()};

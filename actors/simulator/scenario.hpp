@@ -75,6 +75,7 @@ struct scenario {
   std::function<void(struct plug_ins&, std::optional<std::size_t> host)> plug{};
 
   bool stops_are_final = false;  ///< A host that stops does not say that it will be back.
+  bool loses_ledger = false;     ///< The first host that starts again has an empty privacy ledger.
 
   [[nodiscard]] bool on_hosts() const { return !options.hosts.list.empty(); }
 };

@@ -321,6 +321,11 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   } else {
     draw_healing(drawn);
   }
+  // Its peers then keep their disks, and stay within its reach.
+  const auto& faults = drawn.host_faults;
+  drawn.loses_ledger =
+      drawn.options.privacy.enabled() && !faults.empty() &&
+      std::ranges::count(faults, faults.front().host, &host_fault::host) == std::ssize(faults);
   // A round of an asynchronous star has one update, and the task needs as many as in other swarms.
   auto& rounds = drawn.options.rounds;
   if (theme.protocol == &easy_task_feature && drawn.topology == "star" &&

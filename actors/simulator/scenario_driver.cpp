@@ -224,17 +224,14 @@ std::shared_ptr<const checkpoint> with_other_sites(std::shared_ptr<const checkpo
   return changed;
 }
 
-/// The privacy ledgers of the hosts. A host that is the only one with faults loses its ledger when
-/// it first starts again without its state, so all its peers keep their disks.
+/// The privacy ledgers of the hosts, which outlive their processes.
 class host_ledgers {
  public:
   host_ledgers(const scenario& drawn, run_history& history) : drawn_(drawn), history_(history) {}
 
-  std::shared_ptr<ledger_store> at_start(std::size_t host, bool resumes) {
-    const auto is_here = [host](const host_fault& fault) { return fault.host == host; };
+  std::shared_ptr<ledger_store> at_start(std::size_t host) {
     auto& ledger = ledgers_[host];
-    if (ledger && !resumes && drawn_.options.privacy.enabled() && history_.lost_ledgers.empty() &&
-        drawn_.options.hosts.list.size() > 1 && std::ranges::all_of(drawn_.host_faults, is_here)) {
+    if (ledger && drawn_.loses_ledger && history_.lost_ledgers.empty()) {
       history_.lost_ledgers.push_back({host, history_.events.size(), ledger->taken()});
       ledger.reset();
     }
@@ -268,7 +265,7 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
                               : drawn.options;
     own.resumed = with_other_sites(std::move(resumed), options);
     if (drawn.plug) drawn.plug(own, host);
-    own.ledger = ledgers.at_start(host, own.resumed != nullptr);
+    own.ledger = ledgers.at_start(host);
     auto run = prepare(options, std::move(own)).run;
     run.checkpoint_notes[nodes_note] = std::to_string(options.nodes);
     run.home = std::make_shared<const residence>(options.hosts.list, host, run.graph->nodes(),

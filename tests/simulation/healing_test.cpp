@@ -145,11 +145,13 @@ TEST_CASE("privacy: a host that returns without its ledger signs all that it has
     CAPTURE(topology);
     auto drawn = healing_swarm(topology, private_rows, 4);
     drawn.host_faults.push_back({fault_kind::restart, 2, 14500ms, 1s});
+    drawn.loses_ledger = true;
     for (const auto& result : healed_results(drawn, 4)) CHECK(result.succeeded());
   }
   // A root without its state has the rounds repeated, and so could spend its budget again.
   auto drawn = healing_swarm("star", private_rows, 4);
   drawn.host_faults.push_back({fault_kind::restart, 0, 14500ms, 1s});
+  drawn.loses_ledger = true;
   drawn.options.hosts.continue_with = host_rule::quorum;
   fails_without(invariant::spent_once, drawn, [](actors::scenario& unguarded) {
     unguarded.tamper = [](actors::plan& run) {

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/privacy/privacy_account_driver.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 
 using namespace starling;
 
@@ -104,4 +105,13 @@ TEST_CASE("a peer keeps the largest spending of each ledger, and cannot change i
   for (int i = 0; i < 20; ++i)
     actors::keep_spending(kept, spending_after(1, std::make_shared<actors::memory_ledger>()));
   CHECK(kept.size() == actors::kept_spending_max);
+}
+
+TEST_CASE("spending that release 0.6.0 has kept is read, and its signature holds") {
+  const auto bytes = optimizers::read_part(
+      STARLING_SOURCE_DIR "/tests/fuzz/seeds/spending/kept_of_a_peer", 0, 1 << 16);
+  const auto kept = actors::decode_spending(bytes.value()).value().yours;
+  REQUIRE(kept.size() == 2);
+  CHECK(actors::signer_of_spending(kept[0]).size() == 64);
+  CHECK(actors::lost_steps(kept[0], {}).at(0).steps == 320);
 }

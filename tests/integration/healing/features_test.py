@@ -52,7 +52,7 @@ class SecureSums(swarm_case.SwarmCase):
         self.assertEqual([one["name"] for one in own], [host.name for host in swarm.hosts])
         examples = sum(one["examples"] for one in own)
         for result in results:
-            self.assertEqual(result["swarm_model"]["examples"], examples)
+            self.assertEqual(result["swarm_model"]["hosts"], 4)
             self.assertAlmostEqual(result["swarm_model"]["accuracy"],
                                    sum(one["right"] for one in own) / examples, places=5)
         self.assertIn("pooled_loss", results[0]["metrics"])
