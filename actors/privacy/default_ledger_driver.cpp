@@ -3,38 +3,24 @@
 #include <algorithm>
 #include <span>
 #include <system_error>
+#include <tuple>
 #include <utility>
 #include <variant>
 #include <vector>
 
 #include "actors/core/task/learning.hpp"
+#include "actors/privacy/ledger/ledger_file_driver.hpp"
 #include "actors/privacy/run_series_driver.hpp"
 #include "actors/system/user_state_driver.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/member_paths.hpp"
-#include "optimizers/core/data/memory_column.hpp"
 
 namespace starling::actors {
 
 namespace {
 
-template <class Number>
-void append_numbers(std::span<const Number> numbers, std::string& row) {
+void append_numbers(std::span<const float> numbers, std::string& row) {
   row.append(reinterpret_cast<const char*>(numbers.data()), numbers.size_bytes());
-}
-
-void visit_columns(const std::vector<optimizers::memory_column>& columns,
-                   const row_visitor& visit) {
-  std::string row;
-  for (std::size_t i = 0;; ++i, row.clear()) {
-    for (const auto& column : columns) {
-      const auto numbers = column.borrowed.empty() ? std::span(column.numbers) : column.borrowed;
-      if (i < numbers.size()) append_numbers(numbers.subspan(i, 1), row);
-      if (i < column.texts.size()) row.append(column.texts[i]).push_back('\0');
-    }
-    if (row.empty()) return;
-    visit(row);
-  }
 }
 
 /// `path` may be a folder of the sites' tables, or have a mark that stands for each site.
@@ -121,11 +107,6 @@ std::optional<data_identity> identity_of_data(const swarm_options& options, cons
       }
     }};
   }
-  if (const auto* table = std::get_if<dataset::csv>(&options.data); table && table->in_memory) {
-    return data_identity{.visit_rows = [table](const row_visitor& visit) {
-      visit_columns(*table->in_memory, visit);
-    }};
-  }
   return identity_of_files(options, here);
 }
 
@@ -164,8 +145,14 @@ messages::result<opened_ledger, std::string> open_default_ledger(
                          "only " + own.string() + " records the privacy spent: " + found.error()};
   }
   std::error_code unknown;
-  if (!own.empty() && (request.always_keeps_own || exists(own, unknown)))
+  if (!own.empty() && (request.always_keeps_own || exists(own, unknown))) {
+    // A ledger that was lost is restored at once. The first charge reports any error.
+    if (!exists(own, unknown) && exists(found->path, unknown)) {
+      if (const auto known = ledger_file(found->path).read())
+        std::ignore = ledger_file(own).take_over(*known);
+    }
     return opened_ledger{open_mirrored_store(own, found->path), std::move(found->remark)};
+  }
   return opened_ledger{open_series_store(found->path, series_folder_of_process()),
                        std::move(found->remark)};
 }

@@ -20,7 +20,7 @@ struct ledger_host {
 };
 
 /// Returns what the data of this process are recognised by. None for built-in data, and for a host
-/// without nodes. It refers to the rows in `options` and `own`.
+/// without nodes. It refers to the rows in `own`.
 [[nodiscard]] std::optional<data_identity> identity_of_data(const swarm_options& options,
                                                             const plug_ins& own,
                                                             const ledger_host& host = {});

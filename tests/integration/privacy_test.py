@@ -246,7 +246,7 @@ class Privacy(unittest.TestCase):
             self.run_hosts()
         self.assertAlmostEqual(self.ledger_epsilon(), 3, delta=0.05)
 
-    def test_hosts_with_new_keys_do_not_spend_the_budget_again(self):
+    def test_hosts_that_lose_their_folders_do_not_spend_the_budget_again(self):
         (self.folder / "b.csv").write_text(table(1))  # equal tables do not charge each other
         self.run_hosts()
         self.assertEqual([self.fleet.result(name)["stopped_by"] for name in "ab"],
@@ -255,7 +255,11 @@ class Privacy(unittest.TestCase):
         self.assertEqual(self.data_ledger("host-a/*.ledger")["epsilon"], spent)
         for old in self.folder.glob("*.ledger*"):
             shutil.rmtree(old) if old.is_dir() else old.unlink()
-        self.assertIn("no room for a round", self.command(*self.fleet.words("a")[1:], status=2))
+        self.fleet.forget()
+        self.fleet.start()
+        self.fleet.wait()
+        self.assertIn("no room for a round", self.fleet.log("a"))
+        self.assertEqual(self.data_ledger("host-a/*.ledger")["epsilon"], spent)
 
     def test_a_sweep_states_its_total_first_and_records_all_runs(self):
         self.write_alone()
@@ -327,6 +331,10 @@ def public_parts(sent, model_hash):
             parts.add(f"agreement {what} {number} {size} {text} {record[2:]} {figures}")
         elif kind == posting and body[3] == "starling/channel/1":  # of the sockets
             parts.add(f"binding of {len(body[4])} bytes")
+        elif kind == posting and body[3] == "starling/spending/1":
+            # Without the id that is drawn for a new ledger, and the signature.
+            mine, _ = unpack(io.BytesIO(body[4]))
+            parts |= {f"spending of {account}" for account, *_ in mine}
         elif kind == posting:
             # Without the run id, which follows from the settings and a fresh nonce.
             parts.add(re.sub("present run: [0-9a-f]{32}", "present run:", f"posting {body[3:5]}"))

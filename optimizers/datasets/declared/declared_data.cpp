@@ -164,6 +164,9 @@ result<data_split, data_error> load_declared(const starling::dataset::options& d
   }
   const auto raw = without_fitting(data);
   const auto* table = std::get_if<starling::dataset::csv>(&data);
+  if (table != nullptr && table->in_memory) {
+    return failure{data_error{.expected = "a file in a private run", .found = "a table in memory"}};
+  }
   auto loaded = table != nullptr ? load_declared_table(*table, options.schema)
                                  : load_declared_arrays(raw, options);
   if (!loaded || (loaded->test && loaded->test->size() > 0)) return loaded;

@@ -101,3 +101,9 @@ def test_built_in_data_have_no_ledger():
     swarm = starling.Swarm(nodes=2, model={"layers": [16, 10]}, data={"samples": 400, "side": 4},
                            topology={"kind": "star"}, privacy={"epsilon": 3})
     assert [swarm.train(rounds=2, virtual_time=True).figures["rounds"] for _ in range(2)] == [2, 2]
+
+
+def test_a_private_run_needs_its_table_in_a_file():
+    privacy = {"epsilon": 3, "classes": ["0", "1"], "columns": [{"name": "x"}]}
+    with pytest.raises(ValueError, match="a file in a private run"):
+        starling.Swarm(nodes=2, privacy=privacy).fit({"x": np.arange(99.0), "y": [0, 1, 1] * 33}, "y")
