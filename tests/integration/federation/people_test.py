@@ -4,7 +4,6 @@
 Usage: people_test.py STARLING
 """
 import csv
-import io
 import json
 import random
 import re
@@ -74,15 +73,19 @@ class People(consortium.Consortium):
         for name, number in {tuple(row[:2]) for rows in self.tables.values() for row in rows}:
             secrets += [name.split()[1].encode(), name.split()[1].lower().encode(),
                         str(number).encode(), struct.pack("<d", number), struct.pack("<q", number)]
-        pattern = re.compile(b"|".join(map(re.escape, secrets)))
-        self.assertRegex((self.folder / "north/patients.csv").read_bytes(), pattern)
+
+        def found_in(path):
+            content = path.read_bytes()
+            return [one for one in secrets if one in content]
+
+        self.assertEqual(len(found_in(self.folder / "north/patients.csv")), 2 * 150)
         self.kill("hub")  # its journal stays
         files = [path for start in ("hub", "hub.log", "lab", "out")
                  for path in (self.folder / start, *(self.folder / start).rglob("*"))
                  if path.is_file()]
         self.assertIn(self.folder / "hub/federation.sqlite", files)
         for path in files:
-            self.assertIsNone(pattern.search(path.read_bytes()), path)
+            self.assertEqual(found_in(path), [], path)
 
     def test_a_table_with_names_is_learned_and_analysed_and_no_name_leaves(self):
         self.found()
@@ -106,8 +109,8 @@ class People(consortium.Consortium):
         self.assert_nobody_has_left()
 
         self.write_table("new.csv", new := visits(self.draw, 400))
-        predicted = csv.DictReader(io.StringIO(self.call("predict", "out/model", "new.csv")))
-        right = sum(one["prediction"] == row[-1] for one, row in zip(predicted, new, strict=True))
+        predicted = self.call("predict", "out/model", "new.csv").splitlines()[1:]
+        right = sum(one[0] == row[-1] for one, row in zip(csv.reader(predicted), new, strict=True))
         reference = float(self.run_program(PYTHON, "-c", SCIKIT_LEARN))
         # An accuracy on 3,200 rows has a standard error of 0.006.
         self.assertGreater(reference, 0.8)
