@@ -18,7 +18,7 @@ FAULTS = {"absence", "byzantine", "crash_in_round", "crash_on_message", "delay",
           "host_suspend", "loss", "partition", "reordering", "replay", "resume", "slow_node",
           "ban", "clock_jump", "full_disk", "slow_links", "host_stop", "host_move", "host_replace",
           "host_remove"}
-RARE_FAULTS = {"host_add"}
+RARE_FAULTS = {"host_add", "lost_ledger"}
 
 
 def catches_interrupts(pid):
