@@ -231,15 +231,16 @@ class host_ledgers {
 
   std::shared_ptr<ledger_store> at_start(std::size_t host) {
     auto& ledger = ledgers_[host];
-    if (ledger && drawn_.loses_ledger && history_.lost_ledgers.empty()) {
-      history_.lost_ledgers.push_back({host, history_.events.size(), ledger->taken()});
+    if (ledger && drawn_.loses_ledger && history_.spending.empty()) {
+      history_.spending[host] = {{}, ledger->taken(), history_.events.size()};
       ledger.reset();
     }
     if (!ledger) ledger = std::make_shared<simulated_ledger>();
     return ledger;
   }
   void at_end() {
-    for (auto& lost : history_.lost_ledgers) lost.after = ledgers_.at(lost.host)->taken();
+    if (!drawn_.options.privacy.enabled()) return;
+    for (const auto& [host, ledger] : ledgers_) history_.spending[host].steps = ledger->taken();
   }
 
  private:

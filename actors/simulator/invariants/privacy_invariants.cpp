@@ -198,22 +198,22 @@ class unmasking_checker {
 
 /// The steps of a lost ledger, but no more than are behind what has reached another host.
 std::vector<optimizers::gaussian_steps> released_steps(const run_history& history,
-                                                       const run_history::lost_ledger& lost) {
-  const residence home(history.options.hosts.list, lost.host, history.graph->nodes(),
+                                                       std::size_t host) {
+  const auto& spending = history.spending.at(host);
+  const residence home(history.options.hosts.list, host, history.graph->nodes(),
                        history.graph->aggregators());
   std::set<round_number> rounds;
-  for (const auto& event : std::span(history.events).first(lost.events_before)) {
+  for (const auto& event : std::span(history.events).first(spending.events_before_loss)) {
     const auto* got = std::get_if<run_history::received>(&event.what);
-    if (got == nullptr || event.host == lost.host ||
-        got->message.from.value >= history.graph->nodes() ||
-        home.host_of(got->message.from) != lost.host)
+    if (got == nullptr || event.host == host || got->message.from.value >= history.graph->nodes() ||
+        home.host_of(got->message.from) != host)
       continue;
     if (const auto* update = std::get_if<messages::model_update>(&got->message.what))
       rounds.insert(update->round);
     if (const auto* masked = std::get_if<messages::bucket_packet>(&got->message.what))
       rounds.insert(masked->round);
   }
-  auto steps = lost.before;
+  auto steps = spending.lost;
   const auto each = plan_noise(history.options).round.steps;
   for (auto& one : steps) one.steps = std::min<std::uint64_t>(one.steps, each * rounds.size());
   return steps;
@@ -228,21 +228,18 @@ void check_unmasking(const run_history& history, invariant_checks& checks) {
 }
 
 void check_spent_once(const run_history& history, invariant_checks& checks) {
-  for (const auto& lost : history.lost_ledgers) {
-    const auto& name = history.options.hosts.list[lost.host].name;
-    const auto spent = optimizers::composed_steps(released_steps(history, lost), lost.after);
+  for (const auto& [host, spending] : history.spending) {
+    const auto& name = history.options.hosts.list.at(host).name;
+    const auto own = std::ranges::find_last(history.results, name, &run_result::host);
+    if (own.empty() || !own.front().succeeded() || !own.front().agreed) continue;
+    const auto spent = optimizers::composed_steps(released_steps(history, host), spending.steps);
     const double recount = optimizers::epsilon_spent(spent, history.options.privacy.delta);
-    for (const auto& result : history.results) {
-      if (!result.succeeded() || !result.agreed ||
-          !std::ranges::contains(result.agreed->signatures, name, &signed_result::signature::host))
-        continue;
-      constexpr double discretisation = 1e-3;
-      const double stated = result.agreed->record.epsilon.value();
-      checks.check(invariant::spent_once, stated >= recount * (1 - discretisation), [&] {
-        return "host " + name + " has lost its ledger, spent epsilon " + std::to_string(recount) +
-               ", and signed " + std::to_string(stated);
-      });
-    }
+    const double stated = own.front().agreed->record.epsilon.value();
+    constexpr double discretisation = 1e-3;
+    checks.check(invariant::spent_once, stated >= recount * (1 - discretisation), [&] {
+      return "host " + name + " has spent epsilon " + std::to_string(recount) + ", and signed " +
+             std::to_string(stated);
+    });
   }
 }
 

@@ -12,7 +12,7 @@ void check_unmasking(const run_history& history, invariant_checks& checks);
 /// EpsilonNeverFalls and EpsilonWithinBudget, for each host across its restarts.
 void check_epsilon(const run_history& history, invariant_checks& checks);
 
-/// SpentOnce, for each host that has lost its ledger.
+/// SpentOnce, for each host that has signed a result.
 void check_spent_once(const run_history& history, invariant_checks& checks);
 
 }  // namespace starling::actors

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <variant>
@@ -55,12 +56,11 @@ struct run_history {
     messages::tensor parameters;
     messages::sample_count samples{};
   };
-  /// A host has started again with an empty privacy ledger.
-  struct lost_ledger {
-    std::size_t host = 0;
-    std::size_t events_before = 0;
-    std::vector<optimizers::gaussian_steps> before{};  ///< What it had taken until then.
-    std::vector<optimizers::gaussian_steps> after{};   ///< And since.
+  /// The private steps that a host has taken, counted beside its ledgers.
+  struct host_spending {
+    std::vector<optimizers::gaussian_steps> steps{};  ///< On its last ledger.
+    std::vector<optimizers::gaussian_steps> lost{};   ///< On one that it has lost …
+    std::size_t events_before_loss = 0;               ///< … after so many events.
   };
   /// A strategy has used examples for this round, or has changed its model.
   struct local_work {
@@ -91,7 +91,7 @@ struct run_history {
   /// With replays. Most carry heartbeats, so a slow run has many more of these than events.
   std::vector<envelope> envelopes{};
   std::vector<local_work> work{};  ///< On hosts; once for each node and round that it is asked for.
-  std::vector<lost_ledger> lost_ledgers{};
+  std::map<std::size_t, host_spending> spending{};  ///< By host, in a private run.
 
   [[nodiscard]] bool is_honest(messages::node_id id) const { return !is_adversary(options, id); }
 };
