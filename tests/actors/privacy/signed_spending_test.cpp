@@ -4,6 +4,7 @@
 
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "optimizers/core/data/whole_file.hpp"
+#include "tests/support/places.hpp"
 
 using namespace starling;
 
@@ -109,7 +110,7 @@ TEST_CASE("a peer keeps the largest spending of each ledger, and cannot change i
 
 TEST_CASE("spending that release 0.6.0 has kept is read, and its signature holds") {
   const auto bytes = optimizers::read_part(
-      STARLING_SOURCE_DIR "/tests/fuzz/seeds/spending/kept_of_a_peer", 0, 1 << 16);
+      support::source_folder() / "tests/fuzz/seeds/spending/kept_of_a_peer", 0, 1 << 16);
   const auto kept = actors::decode_spending(bytes.value()).value().yours;
   REQUIRE(kept.size() == 2);
   CHECK(actors::signer_of_spending(kept[0]).size() == 64);

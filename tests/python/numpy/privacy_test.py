@@ -106,4 +106,5 @@ def test_built_in_data_have_no_ledger():
 def test_a_private_run_needs_its_table_in_a_file():
     privacy = {"epsilon": 3, "classes": ["0", "1"], "columns": [{"name": "x"}]}
     with pytest.raises(ValueError, match="a file in a private run"):
-        starling.Swarm(nodes=2, privacy=privacy).fit({"x": np.arange(99.0), "y": [0, 1, 1] * 33}, "y")
+        starling.Swarm(nodes=2, privacy=privacy).fit(
+            {"x": np.arange(99.0), "y": [0, 1, 1] * 33}, "y")

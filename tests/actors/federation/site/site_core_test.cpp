@@ -45,6 +45,7 @@ class ordered_site {
   }
   void approve() {
     step(fed::site_events::record_grown{
+        .leaves = {},
         .entries = {fed::record_entry("approval", order_.id, "", {{"needs", needs()}})}});
   }
 

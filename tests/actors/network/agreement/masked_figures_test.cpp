@@ -47,7 +47,8 @@ TEST_CASE("masked figures add up to the means over the examples of all hosts") {
 }
 
 TEST_CASE("masked figures have no total while one is missing, or of too few hosts") {
-  const auto reader = masking_hosts()[0];
+  const auto hosts = masking_hosts();
+  const auto& reader = hosts[0];
   auto said = masked_by({true, true, true, true});
   said.erase(3);
   CHECK(reader.totals(said).empty());
