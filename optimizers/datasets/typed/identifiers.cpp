@@ -78,6 +78,8 @@ repeat_sample sample_repeats(const value_numbers& numbers, std::span<const std::
       out.firsts.push_back(first_rows[number]);
     }
   }
+  // Any first few of them then stand for all.
+  std::ranges::sort(out.alike, {}, [](const auto& pair) { return messages::mix(pair.second); });
   std::ranges::sort(out.firsts);
   out.firsts.erase(std::ranges::unique(out.firsts).begin(), out.firsts.end());
   return out;
@@ -91,8 +93,9 @@ bool is_fixed_in(const repeat_sample& sample, const typed_column& column) {
     return a != b && a != no_value && b != no_value;
   };
   std::size_t exceptions = 0;
-  for (const auto& pair : sample.alike) {
-    if (differs(pair) && ++exceptions * contrast > sample.alike.size()) return false;
+  for (std::size_t seen = 0; seen < sample.alike.size(); ++seen) {
+    exceptions += differs(sample.alike[seen]) ? 1 : 0;
+    if (exceptions > 2 + seen / 8) return false;  // an unrelated column costs a few cells
   }
   const auto differences = static_cast<std::size_t>(std::ranges::count_if(sample.unlike, differs));
   return differences >=
