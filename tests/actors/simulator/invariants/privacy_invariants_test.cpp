@@ -104,15 +104,16 @@ TEST_CASE("NeverBothShares fires across a restart, unless a host sums again with
 TEST_CASE("SumIsExact fires when the model is not the mean of the survivors") {
   bucket_history h;
   for (std::uint32_t node = 0; node < 4; ++node) {
-    h.plain_updates.push_back({{node}, {1}, scalar(static_cast<float>(node))});
+    h.plain_updates.push_back(
+        {{node}, {1}, scalar(static_cast<float>(node)), {node == 2 ? 204U : 100U}});
   }
   h.confirm_and_reveal(0, {0, 1, 2});
   auto& report = h.close(4, 1);
   report.accepted = 3;
-  report.model = scalar(1);
+  report.model = scalar(1.25F);
   CHECK(h.violations().empty());
   CHECK(h.checks().count(invariant::sum_is_exact) == 1);
-  report.model = scalar(1.0001F);
+  report.model = scalar(1.2501F);
   CHECK(h.violations() == names{"SumIsExact"});
 }
 
