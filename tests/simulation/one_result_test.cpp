@@ -242,7 +242,7 @@ actors::scenario long_run(const std::string& settings) {
 
 }  // namespace
 
-TEST_CASE("one result: protected runs agree on a model, and pool no figures") {
+TEST_CASE("one result: protected runs agree on a model, and pool figures only under masks") {
   const std::string personal = "; strategy.personal=[layers.0.]";
   const std::string masked = "; secure_aggregation.enabled=true";
   const std::string star = "topology.kind=star";
@@ -268,7 +268,12 @@ TEST_CASE("one result: protected runs agree on a model, and pool no figures") {
       CHECK_MESSAGE(one.succeeded(), one.detail);
       CHECK(one.model == alone.model);
       const auto pooled = one.swarm_model.value_or(agreed_model{});
-      CHECK((std::isnan(pooled.loss) && pooled.hosts == 0 && pooled.examples == 0));
+      if (settings == star + masked) {
+        CHECK(pooled.hosts == hosts.size());
+        CHECK(pooled.loss == doctest::Approx(alone.loss));
+      } else {
+        CHECK((std::isnan(pooled.loss) && pooled.hosts == 0 && pooled.examples == 0));
+      }
     }
   }
 }

@@ -205,14 +205,16 @@ std::vector<optimizers::gaussian_steps> released_steps(const run_history& histor
   std::set<round_number> rounds;
   for (const auto& event : std::span(history.events).first(spending.events_before_loss)) {
     const auto* got = std::get_if<run_history::received>(&event.what);
-    if (got == nullptr || event.host == host || got->message.from.value >= history.graph->nodes() ||
-        home.host_of(got->message.from) != host)
-      continue;
+    if (got == nullptr || event.host == host || home.host_of(got->message.from) != host) continue;
+    // A root's model holds the last update of its own nodes.
+    if (const auto* call = std::get_if<messages::start_round>(&got->message.what))
+      rounds.insert({call->round.value - 1});
     if (const auto* update = std::get_if<messages::model_update>(&got->message.what))
       rounds.insert(update->round);
     if (const auto* masked = std::get_if<messages::bucket_packet>(&got->message.what))
       rounds.insert(masked->round);
   }
+  rounds.erase({0});
   auto steps = spending.lost;
   const auto each = plan_noise(history.options).round.steps;
   for (auto& one : steps) one.steps = std::min<std::uint64_t>(one.steps, each * rounds.size());

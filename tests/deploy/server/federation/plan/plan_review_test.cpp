@@ -60,7 +60,7 @@ namespace {
 /// A site with visits, in which 33 rows are sure to be of five people.
 struct site_with_visits {
   site_with_visits() {
-    site.file.datasets["patients"];
+    site.file.datasets["patients"].path = "patients.csv";
     site.file.policy.researchers = {"lab"};
     site.file.policy.allow = {"training", "statistics", "code"};
     site.file.policy.python = "python";
