@@ -149,11 +149,12 @@ int run_in_federation(const program_arguments& a, const std::string& bytes) {
 int build_program_file(const program_arguments& a) {
   check_program_output(a, "-o", a.output);
   const auto bytes = build_named_program(a.program, a.options);
-  if (a.output == "-") {
+  const auto output = a.output.value_or("-");
+  if (output == "-") {
     write_program_output("-", bytes);
     return exit_success;
   }
-  const auto problem = actors::pending_file(*a.output).replace_with(bytes);  // the sites read it
+  const auto problem = actors::pending_file(output).replace_with(bytes);  // the sites read it
   if (!problem.empty()) throw std::runtime_error(problem);
   write_program_output("-", "hash    " + programs::program_file_hash(bytes) + '\n');
   return exit_success;

@@ -132,7 +132,8 @@ void live_site::open(standing more) {
              answer.body += process->text();
              return answer;
            },
-           more_.metrics_token.empty() && !has_open_metrics(*server_) ? token : anybody),
+           more_.metrics_token.empty() && !(server_ && has_open_metrics(*server_)) ? token
+                                                                                   : anybody),
        overview_route("/api/v1/events", events, token),
        overview_route("/api/v1/members", members, token),
        {"GET", "/api/v1/training",

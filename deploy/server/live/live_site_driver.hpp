@@ -27,7 +27,7 @@ class live_site {
   [[nodiscard]] const std::string& url() const { return server_->url(); }
   /// See `web_server`.
   [[nodiscard]] std::string token_notice(bool for_terminal) const {
-    return server_->token_notice(for_terminal);
+    return server_ ? server_->token_notice(for_terminal) : std::string();
   }
 
   void begun(const swarm_options& options, const report_input& described);
