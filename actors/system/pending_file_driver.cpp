@@ -145,7 +145,7 @@ std::string pending_file::publish(bool replace) {
   } else {
     // Mounted by itself, as containers have single files, or somebody else's who shares it.
     const bool fixed = errno == EBUSY || errno == EPERM || errno == EACCES;
-    if (fixed && is_for_owner_only(held_->number())) make_private_file(place_.path);
+    if (fixed && held_ && is_for_owner_only(held_->number())) make_private_file(place_.path);
     const descriptor there(fixed ? ::open(place_.path.c_str(), O_WRONLY | O_TRUNC | O_CLOEXEC)
                                  : -1);
     if (!there.open() || !copy_all(held_->number(), there.number())) {

@@ -5,6 +5,7 @@
 
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
+#include "actors/exchange/buckets/bucket_rows.hpp"
 
 namespace starling::actors {
 
@@ -77,6 +78,7 @@ std::optional<messages::time_point> bucket_peer::next_deadline() const {
 
 std::optional<messages::contribution> bucket_peer::take() {
   auto row = sum_->row();
+  if (row) row->samples = announced_samples(row->samples.value, sum_->survivors().size());
   sum_.reset();
   return row;
 }

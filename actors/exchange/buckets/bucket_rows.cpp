@@ -37,7 +37,14 @@ std::vector<double> parameter_sum(const bucket_contributions& members, std::size
   return sum;
 }
 
+/// Above the size of any bucket.
+constexpr std::uint64_t announced_radix = 512;
+
 }  // namespace
+
+messages::sample_count announced_samples(std::uint64_t weight, std::size_t updates) {
+  return {(weight - updates) * announced_radix + updates};
+}
 
 std::vector<contribution> announced_bucket_means(const plan& run,
                                                  std::span<const contribution> announced,
@@ -50,8 +57,8 @@ std::vector<contribution> announced_bucket_means(const plan& run,
     const contribution* chosen = nullptr;
     std::ptrdiff_t most = 0;
     for (const auto* one : copies) {
-      const bool is_too_heavy = !is_weighted && one->samples.value > terms.size;
-      if (one->samples.value < terms.threshold || is_too_heavy) continue;
+      const auto updates = is_weighted ? one->samples.value % announced_radix : one->samples.value;
+      if (updates < terms.threshold || updates > terms.size) continue;
       const auto agreeing = std::ranges::count_if(copies, [one](const contribution* other) {
         return other->samples == one->samples && other->parameters == one->parameters;
       });
@@ -61,7 +68,10 @@ std::vector<contribution> announced_bucket_means(const plan& run,
       if (2 * static_cast<std::size_t>(most) > copies.size()) break;
     }
     if (chosen == nullptr) continue;
-    rows.push_back(bucket_row(run, entry.first, chosen->parameters, chosen->samples.value));
+    const auto updates = chosen->samples.value % announced_radix;
+    const auto weight = chosen->samples.value / announced_radix + updates;
+    rows.push_back(bucket_row(run, entry.first, chosen->parameters, weight));
+    rows.back().samples = {updates};
   }
   return rows;
 }

@@ -10,6 +10,9 @@
 
 namespace starling::actors {
 
+/// The `samples` with which a node of a mesh announces a mean. `weight` is at least `updates`.
+[[nodiscard]] messages::sample_count announced_samples(std::uint64_t weight, std::size_t updates);
+
 /// In a mesh, returns for each bucket the mean that most of its members have announced; of a tie,
 /// that of the first member. An announcement without samples says that its sender has no mean.
 [[nodiscard]] std::vector<messages::contribution> announced_bucket_means(

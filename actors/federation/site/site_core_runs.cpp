@@ -310,6 +310,7 @@ void site_core::request_review(local_run& run) {
 }
 
 void site_core::follow_approved(local_run& run) {
+  STARLING_ASSERT(run.known.has_value(), "a run is approved that has not been reviewed");
   const auto& review = run.known->review;
   if (run.has_waited && review.has_read_table && run.doing == work::none) {
     run.known.reset();  // the table may have changed while the run has waited

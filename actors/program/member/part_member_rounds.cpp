@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "actors/program/member/part_member.hpp"
+#include "messages/assertion.hpp"
 #include "messages/types/content_hash.hpp"
 #include "messages/types/text_bytes.hpp"
 
@@ -82,6 +83,7 @@ bool part_member::on(node_id from, const file_item& file) {
 }
 
 void part_member::send_ready() {
+  STARLING_ASSERT(part_.has_value(), "a member is ready without its part");
   ready_item ready{.reader = host_->table_reader()};
   for (const auto& cut : saved_.cuts) ready.cuts.push_back(cut.first);
   for (const auto& [slot, table] : part_->tables()) {
