@@ -5,6 +5,7 @@
 #include <span>
 
 #include "actors/privacy/privacy_account_driver.hpp"
+#include "messages/assertion.hpp"
 #include "messages/security/stream/fresh_key_driver.hpp"
 #include "messages/text/hexadecimal.hpp"
 #include "messages/types/blake3.hpp"
@@ -48,13 +49,15 @@ privacy_account::ledger_origin& privacy_account::origin() {
   const auto inherited = optimizers::ledger_from_text(text.substr(id.size()));
   if (inherited && messages::is_lowercase_hex(id, short_hash_digits))
     return origin_.emplace(ledger_origin{id, inherited->entries});
-  origin_.emplace(ledger_origin{short_hash_of(messages::fresh_stream_key().bytes()), held_before_});
+  auto& fresh = origin_.emplace(
+      ledger_origin{short_hash_of(messages::fresh_stream_key().bytes()), held_before_});
   store_origin();
-  return *origin_;
+  return fresh;
 }
 
 void privacy_account::store_origin() {
-  const auto& own = origin_.value();
+  STARLING_ASSERT(origin_.has_value(), "a ledger's origin is stored before it is known");
+  const auto& own = *origin_;
   ledger_->keep_note(ledger_origin_note,
                      own.id + optimizers::ledger_to_text({unit(), {}, own.inherited}));
 }
