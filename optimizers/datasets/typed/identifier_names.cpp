@@ -14,7 +14,7 @@ namespace starling::optimizers {
 
 namespace {
 
-enum header_word : std::uint32_t {
+enum header_word : std::uint16_t {
   word_for_person = 1U << 0U,
   word_for_register = 1U << 1U,  ///< A number that only people have.
   word_for_name = 1U << 2U,

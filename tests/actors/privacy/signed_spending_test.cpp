@@ -98,8 +98,8 @@ TEST_CASE("a peer keeps the largest spending of each ledger, and cannot change i
   std::vector<actors::signed_spending> kept;
   CHECK(actors::keep_spending(kept, later));
   CHECK_FALSE(actors::keep_spending(kept, earlier));
-  CHECK(actors::decode_spending(actors::encode_spending({{}, kept})).value().yours ==
-        std::vector{later});
+  const actors::spending_notice notice{{}, {later}};
+  CHECK(actors::decode_spending(actors::encode_spending({{}, kept})) == notice);
   CHECK_FALSE(actors::signer_of_spending(later).empty());
   later.reserved = earlier.reserved;
   CHECK(actors::signer_of_spending(later).empty());
@@ -111,7 +111,8 @@ TEST_CASE("a peer keeps the largest spending of each ledger, and cannot change i
 TEST_CASE("spending that release 0.6.0 has kept is read, and its signature holds") {
   const auto bytes = optimizers::read_part(
       support::source_folder() / "tests/fuzz/seeds/spending/kept_of_a_peer", 0, 1 << 16);
-  const auto kept = actors::decode_spending(bytes.value()).value().yours;
+  const auto kept =
+      actors::decode_spending(bytes.value()).value_or(actors::spending_notice()).yours;
   REQUIRE(kept.size() == 2);
   CHECK(actors::signer_of_spending(kept[0]).size() == 64);
   CHECK(actors::lost_steps(kept[0], {}).at(0).steps == 320);

@@ -99,7 +99,8 @@ TEST_CASE("the bytes of stream items are those of docs/protocols/programs.md") {
   const stream_item without_rows =
       ready_item{.reader = starling::reader_version::v1, .empty_slots = {"a"}};
   CHECK(hex(without_rows) == "92019490900191a161");
-  const auto decoded = std::get<ready_item>(*decode_item(encode_item(without_rows)));
+  const auto decoded =
+      std::get<ready_item>(decode_item(encode_item(without_rows)).value_or(ready_item{}));
   CHECK(decoded.reader == starling::reader_version::v1);
   CHECK(decoded.empty_slots == std::vector<std::string>{"a"});
   CHECK(hex(stream_item(file_item{})) == "920391c400");
