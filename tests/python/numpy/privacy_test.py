@@ -62,7 +62,7 @@ def test_secure_aggregation_keeps_the_weights_and_large_values(topology):
                            secure_aggregation={"enabled": True})
     result = swarm.train(Leaping, rounds=2, virtual_time=True)
     assert result.parameters[0][0] == pytest.approx(40000 + 60 * 6000 / 3180, abs=0.01)
-    assert result.history[-1]["accepted"] == 4
+    assert result.history[-1]["accepted"] == (4 if topology == "star" else 4 * 4)
 
 
 def test_secure_aggregation_fails_rather_than_clip_an_update():
