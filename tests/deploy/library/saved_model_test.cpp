@@ -14,8 +14,8 @@ namespace {
 /// y = 2 a - b, of inputs that learning had moved by 1 and doubled.
 std::string line_file() {
   const std::vector<float> parameters{2, -1, 0};
-  const std::vector<starling::deploy::parameter_block> layout{{"layers.0.weight", 0, {1, 2}},
-                                                              {"layers.0.bias", 2, {1}}};
+  const std::vector<starling::optimizers::parameter_block> layout{{"layers.0.weight", 0, {1, 2}},
+                                                                  {"layers.0.bias", 2, {1}}};
   return starling::optimizers::to_safetensors(parameters, layout,
                                               {{"output", "linear"},
                                                {"inputs", R"(["a", "b"])"},
