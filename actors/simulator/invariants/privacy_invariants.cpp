@@ -214,7 +214,7 @@ std::vector<optimizers::gaussian_steps> released_steps(const run_history& histor
     if (const auto* masked = std::get_if<messages::bucket_packet>(&got->message.what))
       rounds.insert(masked->round);
   }
-  rounds.erase({0});
+  rounds.erase(round_number{0});
   auto steps = spending.lost;
   const auto each = plan_noise(history.options).round.steps;
   for (auto& one : steps) one.steps = std::min<std::uint64_t>(one.steps, each * rounds.size());

@@ -99,7 +99,8 @@ std::uint32_t role_of_word(std::string_view word) {
     return all;
   }();
   const auto found = roles.find(word);
-  return found == roles.end() ? word_unknown : found->second;
+  if (found == roles.end()) return word_unknown;
+  return found->second;
 }
 
 /// Also of two words that are run together, such as "patientid".
