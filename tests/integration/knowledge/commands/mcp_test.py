@@ -27,7 +27,10 @@ async def session(folder):
 
 
 def current_client(*flags):
-    server = StdioServerParameters(command=STARLING, args=["agent", "--mcp", *map(str, flags)])
+    # The client passes on few variables, and the coordinator's token is found by this one.
+    state = {name: value for name, value in os.environ.items() if name == "XDG_STATE_HOME"}
+    server = StdioServerParameters(command=STARLING, args=["agent", "--mcp", *map(str, flags)],
+                                   env=state)
     return Client(stdio_client(server), mode="2026-07-28")
 
 
