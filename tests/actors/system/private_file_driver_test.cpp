@@ -6,7 +6,7 @@
 
 TEST_CASE("a private file is created or closed to others, and keeps its content") {
   const support::scratch_folder here;
-  std::filesystem::permissions(here.write("old", "rows"), std::filesystem::perms::all);
+  std::filesystem::permissions(here.write("old", "rows"), std::filesystem::perms{0666});
   for (const char* name : {"old", "new"}) {
     starling::actors::make_private_file(here.path() / name);
     CHECK(std::filesystem::status(here.path() / name).permissions() ==

@@ -20,7 +20,9 @@ TEST_CASE("a weight is rounded to two digits") {
 TEST_CASE("weighted words add up to the weighted mean, for small and large changes and weights") {
   messages::random_source random(7);
   for (const std::size_t members : {2U, 4U, 7U, 256U}) {
-    const double unit = 64.0 / aggregation::summand_max(members);  // as for the default range
+    const auto scale = aggregation::fixed_point_scale::for_sum(members, 64);  // the default range
+    const double unit = scale ? 1 / scale->factor() : 0;
+    REQUIRE(unit > 0);
     const actors::weighted_words form(members, unit);
     const std::vector<float> sizes{1e-3F, 1, 1e3F};
     const std::vector<float> base(sizes.size());
