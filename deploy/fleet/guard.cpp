@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/network/membership/host_lists.hpp"
+#include "deploy/library/state/token_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
@@ -141,6 +142,14 @@ messages::result<std::string, std::string> file_words(const std::string& name,
   return words + ".\n";
 }
 
+std::vector<std::string> command_at(const fleet& f, const fleet_host& host,
+                                    std::vector<std::string> command) {
+  if (host.here()) return command;
+  auto words = ssh_options(f, host);
+  words.insert(words.end(), {"--", host.at, "exec " + shell_line(command)});
+  return words;
+}
+
 }  // namespace
 
 std::string_view guard_script() {
@@ -165,13 +174,16 @@ std::string shell_line(const std::vector<std::string>& words) {
 /// The script comes on stdin, before the words, to the byte: no shell reads ahead of `dd`. What is
 /// left for the login shell is one line that csh and fish understand, too.
 std::vector<std::string> guard_command(const fleet& f, const fleet_host& host) {
-  const std::vector<std::string> guard{
-      "sh", "-c", "eval \"$(dd bs=1 count=" + std::to_string(script.size()) + " 2>/dev/null)\"",
-      "starling-guard"};
-  if (host.here()) return guard;
-  auto words = ssh_options(f, host);
-  words.insert(words.end(), {"--", host.at, "exec " + shell_line(guard)});
-  return words;
+  return command_at(
+      f, host,
+      {"sh", "-c", "eval \"$(dd bs=1 count=" + std::to_string(script.size()) + " 2>/dev/null)\"",
+       "starling-guard"});
+}
+
+std::vector<std::string> metrics_token_command(const fleet& f, const fleet_host& host) {
+  return command_at(f, host,
+                    {"sh", "-c", R"(head -n 1 "${XDG_STATE_HOME:-$HOME/.local/state}/starling/$0")",
+                     user_metrics_token_file});
 }
 
 std::vector<std::string> forward_command(const fleet& f, const fleet_host& host,

@@ -27,6 +27,9 @@ std::vector<std::string> guard_command(const fleet& f, const fleet_host& host);
 std::vector<std::string> forward_command(const fleet& f, const fleet_host& host,
                                          const std::string& address);
 
+/// What prints the token that the user's metrics need there beyond loopback.
+std::vector<std::string> metrics_token_command(const fleet& f, const fleet_host& host);
+
 /// A file that is sent to the node, with mode 0600.
 struct sent_file {
   std::string name;  ///< There.

@@ -157,10 +157,11 @@ class Here(Fleet):
         ports = hosts.free_ports(6)
         self.make([f"127.0.0.1:{port}" for port in ports[:3]])
         self.metrics = dict(zip("abc", ports[3:]))
+        self.listen = "127.0.0.1"
 
     def write_fleet(self, more=""):
         rows = "".join(f'  - {{name: {n}, at: here, directory: work/{n}, key: {n}.key, '
-                       f'metrics: "127.0.0.1:{self.metrics[n]}"}}\n' for n in self.hosts.names)
+                       f'metrics: "{self.listen}:{self.metrics[n]}"}}\n' for n in self.hosts.names)
         return self.write("fleet.yaml", f"swarm: swarm.yaml\n{more}hosts:\n{rows}")
 
     def running(self, swarm=ENDLESS, more=""):
@@ -317,6 +318,12 @@ class Here(Fleet):
         self.assertEqual(lines, [["host", "phase"], ["127.0.0.1:9", "unreachable"]] * 3)
         status.ctrl_c()
         self.assertEqual(status.end()[0], -signal.SIGINT)
+
+    def test_status_finds_the_token_of_metrics_beyond_loopback(self):
+        self.listen = "0.0.0.0"
+        self.running()
+        shown = self.call("status", "fleet.yaml").stdout.splitlines()
+        self.assertEqual([line.split()[1] for line in shown[1:]], ["running"] * 3)
 
     def test_status_asks_the_nodes_that_run_and_names_those_that_do_not(self):
         up = self.running()

@@ -124,6 +124,14 @@ class Tokens(standing.Standing):
         self.assertIn("401", self.call("starling", "status", address, status=1))
         self.call("starling", "status", address, "--metrics-token-file=token")
 
+    def test_metrics_beyond_loopback_need_the_users_token(self):
+        run = self.start("starling", "run", *RUN, "--metrics=0.0.0.0:0")
+        url = "http://127.0.0.1:" + self.says(run, r"metrics on port (\d+)\n")[1]
+        file = self.folder / "home/starling/metrics.token"
+        self.assertEqual(file.stat().st_mode & 0o777, 0o600)
+        self.assertEqual([self.status_without_token("GET", path, url) for path in (
+            "/metrics", f"/metrics?token={file.read_text().strip()}", "/healthz")], [401, 200, 200])
+
 
 if __name__ == "__main__":
     standing.main()

@@ -48,8 +48,10 @@ bool is_of_used_updates(std::string_view line) {
 
 }  // namespace
 
-std::string scrape_request(const std::string& address) {
-  return "GET /metrics HTTP/1.0\r\nHost: " + address + "\r\nConnection: close\r\n\r\n";
+std::string scrape_request(const std::string& address, const std::string& token) {
+  return "GET /metrics HTTP/1.0\r\nHost: " + address +
+         (token.empty() ? "" : "\r\nAuthorization: Bearer " + token) +
+         "\r\nConnection: close\r\n\r\n";
 }
 
 messages::result<std::string, std::string> scraped_body(

@@ -15,7 +15,7 @@ inline constexpr std::size_t scrape_bytes_max = std::size_t{1} << 20U;
 inline constexpr std::size_t samples_max = 4'096;
 
 /// What a GET of `/metrics` at HOST:PORT consists of; the answer ends with its connection.
-std::string scrape_request(const std::string& address);
+std::string scrape_request(const std::string& address, const std::string& token = {});
 
 /// The body of the response that `read` returns. Errors: not HTTP, cut short, too long, or another
 /// status than 200.

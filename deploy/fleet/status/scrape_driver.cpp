@@ -12,6 +12,7 @@
 #include "actors/system/child_driver.hpp"
 #include "deploy/fleet/guard.hpp"
 #include "transports/http/client_driver.hpp"
+#include "transports/http/guard.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -35,7 +36,7 @@ answer no_answer() {
   return failure{std::string("no answer")};
 }
 
-answer ask_directly(const std::string& address, const std::string& token = {}) try {
+answer ask_directly(const std::string& address, const std::string& token) try {
   if (address.find(':') == address.npos) return failure{address + " is not HOST:PORT"};
   transports::http_client client(address, "", {patience, true, scrape_bytes_max});
   transports::http_request request{"GET", "/metrics", {{"connection", "close"}}};
@@ -57,12 +58,12 @@ std::string last_line(std::string text) {
   return text.substr(text.rfind('\n') + 1);
 }
 
-answer ask_over_ssh(const fleet& f, const fleet_host& host) {
+answer output_of(const std::vector<std::string>& command, const std::string& input = {}) {
   const auto until = clock::now() + patience;
-  auto started = actors::child::start(forward_command(f, host, host.metrics));
+  auto started = actors::child::start(command);
   if (!started) return failure{started.error()};
   actors::child& ssh = **started;
-  ssh.send(scrape_request(host.metrics));
+  ssh.send(input);
   std::string text;
   std::string said;
   while (ssh.out() >= 0 && text.size() <= scrape_bytes_max && clock::now() < until) {
@@ -74,7 +75,20 @@ answer ask_over_ssh(const fleet& f, const fleet_host& host) {
   if (ssh.out() >= 0) return no_answer();
   for (auto more = ssh.read_err(); !more.empty(); more = ssh.read_err()) said += more;
   if (text.empty()) return failure{said.empty() ? "no answer" : last_line(said)};
-  return http_body(text);
+  return text;
+}
+
+answer ask_host(const fleet& f, const fleet_host& host) {
+  std::string token;
+  if (!transports::names_loopback(host.metrics)) {
+    auto stored = output_of(metrics_token_command(f, host));
+    if (!stored) return stored;
+    token = last_line(*stored);
+  }
+  if (host.here()) return ask_directly(host.metrics, token);
+  auto text =
+      output_of(forward_command(f, host, host.metrics), scrape_request(host.metrics, token));
+  return text ? http_body(*text) : text;
 }
 
 void fill(node_status& into, const answer& said) {
@@ -103,7 +117,7 @@ std::vector<node_status> ask_fleet(const fleet& f) {
     if (host.metrics.empty()) {
       return answer(failure{std::string("serves no metrics: set `metrics` in the fleet file")});
     }
-    return host.here() ? ask_directly(host.metrics) : ask_over_ssh(f, host);
+    return ask_host(f, host);
   });
   return all;
 }

@@ -21,4 +21,7 @@ messages::result<std::string, std::string> read_token_file(const std::filesystem
 /// Throws: std::runtime_error.
 std::string stored_token(const std::filesystem::path& file);
 
+/// In the user's state folder: what a run's metrics need beyond loopback, unless given another.
+inline constexpr const char* user_metrics_token_file = "metrics.token";
+
 }  // namespace starling::deploy

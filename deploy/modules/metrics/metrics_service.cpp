@@ -4,21 +4,41 @@
 #include "actors/metrics/checkpoint_metrics_driver.hpp"
 #include "actors/metrics/collector_driver.hpp"
 #include "actors/metrics/swarm_metrics_driver.hpp"
+#include "actors/system/user_state_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/service/registry.hpp"
+#include "deploy/library/state/token_file_driver.hpp"
 #include "messages/threads/first_failure.hpp"
 #include "messages/threads/thread_driver.hpp"
 #include "transports/channel/now_driver.hpp"
+#include "transports/http/guard.hpp"
 
 namespace starling::deploy {
 
 namespace {
 
+/// Empty where the metrics are open: on loopback, unless the user has given a token.
+std::string token_of_metrics(const std::string& address, const run_wishes& wishes) try {
+  if (!wishes.metrics_token.empty() || transports::names_loopback(address))
+    return wishes.metrics_token;
+  const auto folder = actors::user_state_folder();
+  if (folder.empty()) throw std::runtime_error("neither XDG_STATE_HOME nor HOME names a folder");
+  const auto file = folder / user_metrics_token_file;
+  auto token = stored_token(file);
+  if (wishes.on_news) wishes.on_news({.text = "the metrics need the token in " + file.string()});
+  return token;
+} catch (const std::runtime_error& error) {
+  throw invalid_swarm("--metrics", "beyond loopback, metrics need a token, and none can be kept: " +
+                                       std::string(error.what()) +
+                                       "\nhint: give --metrics-token-file, or set XDG_STATE_HOME");
+}
+
 std::shared_ptr<actors::swarm_metrics> open_metrics(const std::string& swarm,
                                                     const run_wishes& wishes) {
   std::shared_ptr<actors::swarm_metrics> metrics;
   if (wishes.metrics) {
-    auto listening = actors::swarm_metrics::listen(*wishes.metrics, wishes.metrics_token);
+    auto listening =
+        actors::swarm_metrics::listen(*wishes.metrics, token_of_metrics(*wishes.metrics, wishes));
     if (!listening) throw invalid_swarm("--metrics", listening.error());
     metrics = *std::move(listening);
     if (wishes.on_news)

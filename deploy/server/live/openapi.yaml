@@ -4,7 +4,7 @@ info:
   version: 1.2.0
   description: The REST API of a running swarm. `run` and `node` serve the operations tagged watch; `serve` serves all but those of a coordinator, hub or site. A hub also takes a member's token, from `starling federation token`.
 servers: [{url: .}]
-security: [{token: []}, {}]
+security: [{token: []}]
 paths:
   /healthz:
     get:
@@ -41,6 +41,7 @@ paths:
       operationId: getMetrics
       summary: Get the metrics of jobs, workers and rejected requests.
       tags: [watch]
+      security: [{token: []}, {}]
       responses:
         200:
           description: The metrics, in Prometheus' text format.
