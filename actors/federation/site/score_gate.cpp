@@ -129,7 +129,10 @@ score_counts masked_scores(score_counts counts, const std::string& run,
           "masks need other sites with their own keys");
   auto random = mask_stream(run, own, own.public_key());
   counts.auc.clear();
+  // Its zeros would pass a sum of fewer sites, or of one, for that of all.
+  const bool has_no_row = counts.noise == 0 && !counts.totals.empty() && counts.totals[0] == 0;
   for (const auto& [part, size] : counts.parts()) {
+    if (has_no_row) (counts.*part).clear();
     const auto values = std::exchange(counts.*part, {});
     counts.masked.push_back(values.size() == size ? 1 : 0);
     for (std::size_t i = 0; i < size; ++i)

@@ -9,7 +9,8 @@ namespace starling::actors::federation {
 score_counts release_scores(const site_scores& scores, std::size_t smallest_cell);
 
 /// Adds masks that cancel in the sum over all `sites`. A withheld part becomes random, so that the
-/// sum never is of fewer sites. A site signs one result for a run, so no mask is used twice.
+/// sum never is of fewer sites; a site without a row withholds all. A site signs one result for a
+/// run, so no mask is used twice.
 ///
 /// Paper: Bonawitz et al., "Practical Secure Aggregation", CCS 2017, without dropouts.
 score_counts masked_scores(score_counts counts, const std::string& run,

@@ -241,6 +241,7 @@ json site_core::row_of(const local_run& run) const {
   if (run.status.state == site_state::pending && awaits_approval(run))
     row.update({{"disclosure", run.known->review.disclosure},
                 {"needs", run.known->review.needs},
+                {"scope", run.known->review.scope},
                 {"sweep", sha256(run.plan.signer + run.plan.nonce)}});
   return row;
 }

@@ -63,10 +63,11 @@ class site_core {
     bool is_reported = false;
     bool was_ready = false;  ///< In this session, before the hub has started this attempt.
     bool began_again = false;
-    bool has_waited = false;  ///< For the steward, since its review.
-    /// This and the next are of its latest review, which a host may outlast.
+    bool has_waited = false;  ///< For the steward or for other sites, since its review.
+    /// This and the next two are of its latest review, which a host may outlast.
     names exchanged;
     std::size_t smallest_cell = 0;
+    std::size_t figure_rows = 0;
     wall_time retry_at = 0;  ///< 0: nothing is to be repeated.
     double logged_round = 0;
     std::size_t logged_notes = 0;
@@ -110,6 +111,9 @@ class site_core {
   void request_review(local_run& run);
   /// The only way from an order to the site's data, or to a word about it.
   void follow_approved(local_run& run);
+  /// Whether a run that has not begun would now disclose something else than its steward approved.
+  [[nodiscard]] bool differs_from_approval(const std::string& id,
+                                           const site_events::reviewed& known) const;
   void follow_order(local_run& run);
   void start(local_run& run);
   void launch_host(local_run& run);

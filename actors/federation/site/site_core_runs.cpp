@@ -55,6 +55,8 @@ void site_core::hear(const run_order& order) {
     run.plan = {};
   }
   if (run.order.attempt != order.attempt) run.was_ready = false;
+  const bool begins = run.order.state == run_state::waiting && order.state == run_state::running;
+  if (begins && self_.history.decisions().latest.contains(order.id)) run.has_waited = true;
   if (is_other || run.order.attempt != order.attempt || order.state != run_state::running) {
     halt(run);
     run.status = {};
@@ -309,6 +311,15 @@ void site_core::request_review(local_run& run) {
   out_.emplace_back(site_effects::review{{run.order.id, run.reviewing = ++tasks_}, run.plan});
 }
 
+bool site_core::differs_from_approval(const std::string& id,
+                                      const site_events::reviewed& known) const {
+  const auto& latest = self_.history.decisions().latest;
+  const auto given = latest.find(id);
+  return given != latest.end() && !given->second.scope.empty() &&
+         given->second.scope != known.review.scope && known.earlier.starts == 0 &&
+         std::ranges::contains(known.review.needs, "run-" + id) && !self_.finished.contains(id);
+}
+
 void site_core::follow_approved(local_run& run) {
   STARLING_ASSERT(run.known.has_value(), "a run is approved that has not been reviewed");
   const auto& review = run.known->review;
@@ -317,6 +328,15 @@ void site_core::follow_approved(local_run& run) {
     return request_review(run);
   }
   require(review.objection.empty() || self_.finished.contains(run.order.id), review.objection);
+  // Without its file, a review cannot name the columns, and the run waits anyway.
+  if (!folder_.missing_files.contains(run.plan.dataset) &&
+      differs_from_approval(run.order.id, *run.known)) {
+    record("revocation", run,
+           {{"by", "the site"},
+            {"needs", names{"run-" + run.order.id}},
+            {"reason", "what it would disclose has changed since it was shown"}});
+    return reconcile(run);
+  }
   follow_order(run);
 }
 
@@ -417,7 +437,8 @@ void site_core::launch_host(local_run& run) {
   const auto decided = self_.decisions.find(run.order.id);
   const bool was_restored = decided != self_.decisions.end() && decided->second.was_restored;
   out_.emplace_back(site_effects::start_host{assign(run, work::hosting), run.plan, run.order,
-                                             run.began_again, was_restored, run.smallest_cell});
+                                             run.began_again, was_restored, run.smallest_cell,
+                                             run.figure_rows});
   report(run, site_state::running);
 }
 
@@ -439,6 +460,7 @@ void site_core::on(site_events::reviewed& reviewed) {
   run.reviewing = 0;
   run.exchanged = reviewed.review.exchanged;
   run.smallest_cell = reviewed.review.smallest_cell;
+  run.figure_rows = reviewed.review.terms.smallest_cell;
   if (run.known) {  // what it has done since is not in the answer
     if (reviewed.review.is_isolated && !run.known->review.is_isolated) halt(run);
     run.known->review = std::move(reviewed.review);

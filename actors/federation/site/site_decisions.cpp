@@ -15,7 +15,8 @@ void update_latest_decisions(site_decisions& now, const json& entry, wall_time t
                                           .approves = type == "approval",
                                           .by = entry.value("by", ""),
                                           .time = time,
-                                          .reason = entry.value("reason", "")};
+                                          .reason = entry.value("reason", ""),
+                                          .scope = entry.value("scope", "")};
   } else if (type == "deletion") {
     now.latest.erase(entry.value("run", ""));
   } else if (type == "gap") {

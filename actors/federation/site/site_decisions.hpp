@@ -16,6 +16,7 @@ struct run_decision {
   std::string by{};
   wall_time time = 0;
   std::string reason{};
+  std::string scope{};  ///< The `plan_review::scope` that was approved; empty: it is unknown.
 };
 
 enum class decision_effect : unsigned char { fresh, repeats, contradicts };

@@ -22,6 +22,8 @@ struct plan_review {
   /// Why the table does not allow the plan. That is derived from the table, so it leaves only once
   /// the run is approved.
   std::string objection{};
+  /// The hash of the disclosure without its members, whose approvals are kept apart.
+  std::string scope{};
 };
 
 /// A run's `run.json`, which is stored before its host starts.
@@ -179,6 +181,7 @@ struct start_host {
   bool begins_again = false;  ///< Without its checkpoint.
   bool was_restored = false;  ///< The run's folder may be from a backup.
   std::size_t smallest_cell = 0;
+  std::size_t figure_rows = 0;  ///< A training's figures of fewer held-out rows stay at the site.
 };
 struct stop_host {
   task_id task;

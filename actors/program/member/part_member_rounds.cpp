@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <bit>
+#include <ranges>
 
 #include "actors/program/member/part_member.hpp"
 #include "messages/assertion.hpp"
+#include "messages/text/printable.hpp"
 #include "messages/types/content_hash.hpp"
 #include "messages/types/text_bytes.hpp"
 
@@ -25,6 +27,43 @@ std::array<std::byte, 32> digest_of_terms(const run_terms& terms) {
   hash.add(std::bit_cast<std::uint64_t>(terms.noise));
   hash.add(terms.checkpoint_every);
   return hash.digest();
+}
+
+constexpr std::size_t empty_slots_bytes_max = std::size_t{1} << 20U;
+
+/// Of `ready_item::empty_slots`; none if the slot has a value of each column.
+std::optional<std::string> empty_slot_entry(const std::string& slot, const table_summary& table) {
+  if (table.rows == 0) return slot;
+  auto entry = slot;
+  for (const auto& why : table.causes | std::views::values) {
+    if (why.cause == run_cause::no_values) entry += '\n' + messages::printable(why.subject);
+  }
+  return entry == slot ? std::nullopt : std::optional(entry);
+}
+
+/// The slots without a row, and each column without a value as its slot, a line end and its name.
+std::set<std::string> empty_parts(const ready_item& ready) {
+  std::set<std::string> all;
+  for (const std::string_view entry : ready.empty_slots) {
+    const auto end = entry.find('\n');
+    if (end == std::string_view::npos) {
+      all.emplace(entry);
+      continue;
+    }
+    for (const auto column : std::views::split(entry.substr(end + 1), '\n'))
+      all.insert(std::string(entry.substr(0, end + 1)).append(std::string_view(column)));
+  }
+  return all;
+}
+
+/// An upper bound on the bytes of `empty_parts`.
+std::size_t empty_parts_bytes(const ready_item& ready) {
+  std::size_t bytes = 0;
+  for (const auto& entry : ready.empty_slots) {
+    const auto columns = static_cast<std::size_t>(std::ranges::count(entry, '\n'));
+    bytes += entry.size() + columns * std::min(entry.find('\n'), entry.size());
+  }
+  return bytes;
 }
 
 constexpr const char* no_common_checkpoint =
@@ -87,9 +126,10 @@ void part_member::send_ready() {
   ready_item ready{.reader = host_->table_reader()};
   for (const auto& cut : saved_.cuts) ready.cuts.push_back(cut.first);
   for (const auto& [slot, table] : part_->tables()) {
+    const auto entry = empty_slot_entry(slot, table);
     // No list of an item is longer.
-    if (table.rows == 0 && !table.is_private && ready.empty_slots.size() < masked_sites_max)
-      ready.empty_slots.push_back(slot);
+    if (entry && !table.is_private && ready.empty_slots.size() < masked_sites_max)
+      ready.empty_slots.push_back(*entry);
   }
   if (terms_->masked) {
     const messages::agreement_seed seed(host_->fresh_entropy().bytes());
@@ -102,6 +142,7 @@ void part_member::send_ready() {
 bool part_member::on(node_id from, const ready_item& ready) {
   if (!is_centre() || phase_ != phase::joining) return false;
   if (ready.keys.size() != (terms_->masked ? 1U : 0U)) return false;
+  if (empty_parts_bytes(ready) > empty_slots_bytes_max) return false;
   if (!ready_.emplace(from, ready).second) return false;
   if (ready_.size() == terms_->sites.size()) begin_all();
   return true;
@@ -118,8 +159,7 @@ void part_member::begin_all() {
   std::map<std::string, std::size_t> empty_sites;
   for (const auto& site : ready_) {
     const auto& ready = site.second;
-    for (const auto& slot : std::set(ready.empty_slots.begin(), ready.empty_slots.end()))
-      ++empty_sites[slot];
+    for (const auto& name : empty_parts(ready)) ++empty_sites[name];
     if (begin.cuts.empty() && !ready.cuts.empty()) return fail(no_common_checkpoint);
     begin.keys.insert(begin.keys.end(), ready.keys.begin(), ready.keys.end());
     if (ready.reader != begin.reader) begin.reader = reader_version::unspecified;

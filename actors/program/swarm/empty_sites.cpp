@@ -11,10 +11,18 @@ constexpr std::string_view empty_sites_prefix = "starling.empty ";
 
 void discount_in_analysis(const empty_sites& counts, std::size_t sites, const std::string& prefix,
                           program_results& results) {
-  for (const auto& [slot, count] : counts) {
-    if (!slot.starts_with(prefix) || count >= sites) continue;  // no row at all reveals no site
-    const auto known = results.contributors == 0 ? sites : results.contributors;
-    results.contributors = std::min(known, sites - count);
+  const auto present = results.contributors == 0 ? sites : results.contributors;
+  for (const auto& [name, count] : counts) {
+    const auto slot = name.substr(0, name.find('\n'));
+    const auto without_rows = counts.contains(slot) ? counts.at(slot) : 0;
+    const auto without_values = slot == name ? 0 : count;
+    // No value at all reveals no site.
+    if (!slot.starts_with(prefix) || without_rows + without_values >= sites) continue;
+    // A site without rows sits out if it can. One without a column's values may be either.
+    const auto with_rows = std::min(present, sites - without_rows);
+    const auto with_values = with_rows - std::min(without_values, with_rows - 1);
+    results.contributors =
+        std::min(results.contributors == 0 ? sites : results.contributors, with_values);
   }
 }
 

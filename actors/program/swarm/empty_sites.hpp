@@ -8,10 +8,11 @@
 
 namespace starling::programs {
 
-// A site whose cohort is empty adds zeros to every sum. It tells the centre, so that the results do
-// not count it among their `contributors`.
+// A site whose cohort is empty, or that has no value of a column, adds zeros to the sums. It tells
+// the centre, so that the results do not count it among their `contributors`.
 
-/// By data slot, how many sites have no row in it.
+/// By data slot, how many sites have no row in it. By a slot, a line end and a column, how many
+/// have rows but no value of that column.
 using empty_sites = std::map<std::string, std::size_t>;
 using named_outputs = std::map<std::string, optimizers::onnx_tensor>;
 
@@ -19,7 +20,7 @@ using named_outputs = std::map<std::string, optimizers::onnx_tensor>;
 void store_empty_sites(const empty_sites& counts, named_outputs& outputs);
 [[nodiscard]] empty_sites extract_empty_sites(named_outputs& outputs);
 
-/// Lowers the contributors of each analysis to the sites that have rows in its narrowest slot.
+/// Lowers the contributors of each analysis to the sites that have values of its rarest column.
 void discount_empty_sites(const empty_sites& counts, std::size_t sites, program_results& results);
 
 }  // namespace starling::programs

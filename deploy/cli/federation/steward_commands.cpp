@@ -45,10 +45,15 @@ void print_pending(const steward_arguments& a) {
         "No run awaits approval.\nIf a run waits for this site all the same, `starling site check` "
         "says why.\n");
   for (const auto& [id, runs] : groups) {
-    if (runs.size() > 1)
+    const auto new_id = remember_shown(a.site(), record.history(), runs);
+    if (runs.size() > 1 && !new_id)
       print("sweep " + short_id(id) + ": this id approves or denies these " +
             std::to_string(runs.size()) + " runs at once\n");
-    print(group_disclosure(runs) + '\n');
+    print(group_disclosure(runs));
+    if (new_id)
+      print("This has CHANGED since it was first shown. To approve it as it is now, use the id " +
+            short_id(*new_id) + '\n');
+    print("\n");
   }
 }
 
@@ -61,6 +66,7 @@ void decide_on_runs(bool approves, const steward_arguments& a) try {
     print(short_id(run) + (approves ? " is approved\n" : " is denied\n"));
   print(doubt);
 } catch (const decision_conflict& conflict) {
+  if (conflict.entries.empty()) throw;
   std::string flags;
   for (const auto entry : conflict.entries) flags += " --overrule " + std::to_string(entry);
   throw std::runtime_error(std::string(conflict.what()) +

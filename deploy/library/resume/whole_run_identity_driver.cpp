@@ -1,6 +1,7 @@
 // What ties the starts and the hosts of one run together.
 #include <sodium.h>
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 #include <mutex>
 
@@ -46,6 +47,10 @@ void whole_run::identify_run() {
   terms.quorum_settings = actors::to_lines(binding_settings(options_));
   terms.in_federation = !is_new_with_current_defaults_;
   terms.smallest_cell = wishes_.host ? wishes_.host->smallest_cell : 0;
+  // A site sets it for its host: the rows that are sure to be of as many people as its policy asks.
+  if (const char* rows = std::getenv("_STARLING_FIGURE_ROWS"))
+    terms.smallest_cell =
+        std::max<std::size_t>(terms.smallest_cell, std::strtoull(rows, nullptr, 10));
   if (sodium_init() < 0) throw std::runtime_error("libsodium cannot be used here");
   std::array<std::byte, 16> fresh{};
   randombytes_buf(fresh.data(), fresh.size());

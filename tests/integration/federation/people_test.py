@@ -142,6 +142,52 @@ class People(consortium.Consortium):
         self.program("check", "check.yaml")
         self.verified(self.submit("--set=rounds.max=2"))
 
+    def test_a_column_with_values_at_one_site_has_no_summary(self):
+        for name in THREE:
+            self.tables[name] = visits(self.draw, 40)
+        for row in self.tables["south"] + self.tables["west"]:
+            row[5] = ""
+        for row in self.tables["west"]:
+            row[4] = ""
+        self.found()
+        for masks in (), ("--set=secure_aggregation.enabled=true",):
+            self.assertIn("fewer sites have contributed",
+                          self.program("run", "summary", "--columns=age,sugar", *masks, status=1))
+        self.assertEqual(self.record("north", "release"), [])
+        self.assertIn("pressure", self.program("run", "summary", "--columns=age,pressure"))
+
+    def test_held_out_figures_of_few_people_do_not_leave_a_site(self):
+        self.found()
+        for name in THREE:
+            self.reconfigure(name, "  approve:", "  smallest_cell: 35\n  approve:")
+        # That is 273 rows. A site holds out some 120, of 15 people, and all three together have
+        # enough: there would be a curve if the first site got the others' figures.
+        run = self.submit("--set=rounds.max=2", "--set=data.test_fraction=0.1",
+                          "--set=data.validation_fraction=0.1")
+        found = self.verified(run)
+        self.assertEqual((self.state(run)["curve"], list(found["figures"])), ([], ["rounds"]))
+        for name in THREE:
+            scores = self.record(name, "release")[0]["result"]["scores"]
+            self.assertEqual((scores["totals"], scores["class_rows"]), ([], []))
+
+    def test_an_approval_is_for_what_pending_has_shown(self):
+        self.found(["north", "south"])
+        self.reconfigure("south", "automatic", "manual")
+        run = self.submit("--set=rounds.max=2")
+        until(lambda: "EVERY column: visit" in self.call("site", "pending", "south"))
+        table = self.folder / "south/patients.csv"
+        table.write_text(table.read_text().replace("sugar", "viral_load", 1))
+        self.call("site", "approve", "south", run)
+        said = until(lambda: "viral_load" in (text := self.call("site", "pending", "south"))
+                     and text)
+        self.assertEqual([one["by"] for one in self.record("south", "revocation")], ["the site"])
+        # Another steward may have seen only the first text.
+        self.assertIn("has changed since", self.call("site", "approve", "south", run, status=1))
+        self.assertEqual(self.record("south", "access"), [])
+        self.call("site", "approve", "south", re.search(r"use the id (\w+)", said)[1])
+        access = until(lambda: self.record("south", "access"))[0]
+        self.assertIn("viral_load", access["disclosure"])
+
     def test_a_check_and_the_header_wait_for_the_steward(self):
         self.found(["north", "south"])
         self.reconfigure("south", "automatic", "manual")

@@ -181,7 +181,8 @@ names exchanged_by(const run_plan& plan, const swarm_options& options, const sit
   if (plan.kind != run_kind::statistics) return {};
   return {std::string("the program's sums, to the first site, ") +
               (options.secure_aggregation.enabled ? "masked" : "not masked"),
-          "whether the site withdraws from an analysis, or has no row for one without noise"};
+          "whether the site withdraws from an analysis, or, for one without noise, has no row or "
+          "no value of a column"};
 }
 
 std::string exchange_disclosure(const run_plan& plan, const swarm_options& options,
@@ -499,6 +500,7 @@ plan_review review_plan(const run_plan& plan, const site_view& site, const revie
       plan.has_code() && plan.files.contains(start_model_file) && !from.starts_from_own_result;
   if (!grant.automatic || has_foreign_file) review.needs.push_back("run-" + plan.id);
   if (plan.has_code()) review_code(plan, site.file.datasets.at(plan.dataset), review);
+  review.scope = actors::sha256(review.disclosure);
   auto partners = plan;
   if (is_check) partners.peers.clear();  // no other site hears of its result
   review_members(partners, site, review);

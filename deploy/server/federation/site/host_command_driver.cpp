@@ -245,6 +245,8 @@ names prepare_host(const run_task& task, const site_effects::start_host& order) 
     script += "export OMP_NUM_THREADS=" + std::to_string(task.rules.cores) + "; ";
   names variables;
   if (order.was_restored) variables.emplace_back("_STARLING_RESTORED=1");
+  if (task.plan.trains_in_swarm())
+    variables.push_back("_STARLING_FIGURE_ROWS=" + std::to_string(order.figure_rows));
   if (task.is_isolated())
     variables.push_back(
         "_STARLING_SANDBOX=" +

@@ -92,6 +92,25 @@ json pending_runs(const member& self) {
   return read_json(self.folder / "pending.json").value("runs", json::array());
 }
 
+/// What `site pending` has first printed of a run. A later print does not replace it, because
+/// stewards may share an account.
+fs::path shown_path(const member& self, const json& run) {
+  return self.folder / "runs" / run.value("id", "") / "shown.json";
+}
+
+/// A run needs less once a member has been accepted with another one.
+bool is_as_shown(const json& run, const json& shown) {
+  using texts = std::set<std::string>;
+  return shown.empty() ||
+         (run.value("scope", "") == shown.value("scope", "") &&
+          std::ranges::includes(shown.value("needs", texts()), run.value("needs", texts())));
+}
+
+/// It stands for these runs with what they now disclose and need.
+std::string content_id(const std::vector<json>& runs) {
+  return group_state(runs, {}).substr(0, 40);
+}
+
 }  // namespace
 
 json record_head_at_hub(const member& self) try {
@@ -227,6 +246,19 @@ std::string group_disclosure(const std::vector<json>& runs) {
   return text;
 }
 
+std::optional<std::string> remember_shown(const member& self, const site_history& history,
+                                          const std::vector<json>& runs) {
+  bool has_changed = false;
+  for (const auto& run : runs) {
+    const auto shown = read_json(shown_path(self, run));
+    has_changed = has_changed || !is_as_shown(run, shown);
+    if (shown.empty() && !history.of(run.value("id", "")).deleted)
+      write_file(shown_path(self, run),
+                 as_text({{"scope", run.value("scope", "")}, {"needs", run.at("needs")}}));
+  }
+  return has_changed ? std::optional(content_id(runs)) : std::nullopt;
+}
+
 std::string group_state(const std::vector<json>& runs, const site_decisions& decisions) {
   auto state = json::array();
   for (const auto& run : runs) {
@@ -246,11 +278,27 @@ std::string decision_text(const run_decision& decision) {
 
 namespace {
 
+/// A run that does not wait gets the scope that was shown, which the site compares before it
+/// starts.
+json run_as_shown(const member& self, json run) {
+  const auto shown = read_json(shown_path(self, run));
+  if (!run.contains("needs")) run["scope"] = shown.value("scope", "");
+  if (!is_as_shown(run, shown))
+    throw decision_conflict("run " + short_id(run.at("id")) +
+                            " has changed since `starling site pending` showed it; read it there "
+                            "again, and approve it by the id that is printed below it");
+  return run;
+}
+
 /// The runs that a verdict names, each once. One that does not wait has only its id.
 std::vector<json> runs_of_verdict(const member& self, const site_history& history,
                                   const run_verdict& verdict) {
   std::map<std::string, std::vector<json>> known;
-  for (auto& group : pending_groups(self, history.decisions())) known.insert(std::move(group));
+  std::set<std::string> content_ids;
+  for (const auto& [id, group] : pending_groups(self, history.decisions())) {
+    known[id] = known[content_id(group)] = group;
+    content_ids.insert(content_id(group));
+  }
   for (const auto& one : pending_runs(self)) known[one.at("id")].assign(1, one);
   for (const auto& one : history.runs()) {
     if (!one.deleted) known.try_emplace(one.id, 1, json{{"id", one.id}});
@@ -265,7 +313,10 @@ std::vector<json> runs_of_verdict(const member& self, const site_history& histor
       throw decision_conflict("this request has been decided, or has changed, since it was shown");
     require(count == 1, "no single run or sweep here has an id that begins with " + start +
                             "; see `starling site pending`");
-    for (const auto& run : std::ranges::find_if(known, matches)->second) {
+    const auto& [id, group] = *std::ranges::find_if(known, matches);
+    const bool needs_check = verdict.approves && !verdict.seen && !content_ids.contains(id);
+    for (const auto& one : group) {
+      const json run = needs_check ? run_as_shown(self, one) : one;
       if (std::ranges::count(runs, run) == 0) runs.push_back(run);
     }
   }
@@ -310,7 +361,9 @@ std::vector<json> entries_of_decision(const json& run, bool approves, const stew
     for (const auto& need : run.value("needs", names())) {
       if (given.insert(need).second) needs.insert(need);
     }
-    fields.update({{"needs", needs}, {"disclosure", run.value("disclosure", "")}});
+    fields.update({{"needs", needs},
+                   {"disclosure", run.value("disclosure", "")},
+                   {"scope", run.value("scope", "")}});
     return std::vector<json>(1, record_entry("approval", id, project_name, fields));
   }
   auto code = code_approvals(history.decisions());

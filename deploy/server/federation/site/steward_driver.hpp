@@ -58,6 +58,11 @@ std::vector<std::pair<std::string, std::vector<json>>> pending_groups(
 /// That of the first run, and the lines in which each other run differs from it.
 std::string group_disclosure(const std::vector<json>& runs);
 
+/// For `site pending`, which is about to print these runs. The id of a run or a sweep approves only
+/// what was first printed of it. If that has changed, returns the id that approves it as it is now.
+std::optional<std::string> remember_shown(const member& self, const site_history& history,
+                                          const std::vector<json>& runs);
+
 /// Changes with what these runs disclose or need, and with each decision on one of them.
 std::string group_state(const std::vector<json>& runs, const site_decisions& decisions);
 /// Such as "denied by anna on 2027-01-10 09:30 UTC: no ethics vote".

@@ -84,6 +84,20 @@ TEST_CASE("score gate: masks cancel only over all sites, and a withheld part has
   CHECK_THROWS_WITH(fed::pooled_counts(masked), doctest::Contains("do not cancel"));
 }
 
+TEST_CASE("score gate: masks do not pass one site's counts for a sum") {
+  const std::vector keys{member_key("a")->agreement().public_key(),
+                         member_key("b")->agreement().public_key()};
+  const auto totals_with = [&](std::size_t rows_of_b) {
+    std::vector<fed::score_counts> masked;
+    for (const auto& [site, rows] : {std::pair{"a", std::size_t{900}}, {"b", rows_of_b}})
+      masked.push_back(fed::masked_scores(fed::release_scores(random_scores(1, rows), 5), "run",
+                                          member_key(site)->agreement(), keys));
+    return fed::pooled_counts(masked).totals;
+  };
+  CHECK(totals_with(300).at(0) == 1200);
+  CHECK(totals_with(0).empty());
+}
+
 TEST_CASE("score gate: each count gets the noise that its sensitivity needs") {
   const auto exact = random_scores(1, 500);
   messages::key_stream secret{messages::stream_key()};

@@ -43,13 +43,15 @@ class ordered_site {
     if (state == fed::run_state::running) order_.sites = {"a", "b", "c"};
     step(fed::site_events::message_heard{order_});
   }
-  void approve() {
+  void approve(const std::string& shown_scope = "") {
     step(fed::site_events::record_grown{
         .leaves = {},
-        .entries = {fed::record_entry("approval", order_.id, "", {{"needs", needs()}})}});
+        .entries = {fed::record_entry("approval", order_.id, "",
+                                      {{"needs", needs()}, {"scope", shown_scope}})}});
   }
 
   std::string objection;
+  std::string scope = "age";
   std::vector<fed::json> sent;
   fed::run_status status;
   std::size_t hosts = 0;
@@ -84,7 +86,8 @@ class ordered_site {
             .needs = needs(),
             .smallest_cell = objection.size(),
             .has_read_table = true,
-            .objection = objection};
+            .objection = objection,
+            .scope = scope};
   }
 
   fed::site_core core_;
@@ -151,4 +154,17 @@ TEST_CASE("federation gate: an approved run is judged by the table as it is then
   spoilt.objection = "it identifies people";
   spoilt.approve();
   CHECK(spoilt.status.reason == "it identifies people");
+}
+
+TEST_CASE("federation gate: an approval ends if the run would disclose something else") {
+  ordered_site site(fed::run_kind::training, "");
+  site.scope = "age, hiv";
+  site.approve("age");
+  CHECK(site.status.reason == "awaits approval");
+  site.approve("age, hiv");
+  CHECK(site.status.state == fed::site_state::ready);
+  site.scope = "age, hiv, salary";  // while it waits for the other sites
+  site.order(fed::run_state::running);
+  CHECK(site.status.reason == "awaits approval");
+  CHECK(site.hosts == 0);
 }

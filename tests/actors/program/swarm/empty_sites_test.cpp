@@ -21,3 +21,17 @@ TEST_CASE("a site without a row in an analysis is not among its contributors") {
   programs::discount_empty_sites({{"table", 2}}, 3, own);
   CHECK(own.contributors == 1);
 }
+
+TEST_CASE("a site without a value of a column is not among the contributors") {
+  const auto contributors = [](const programs::empty_sites& counts, std::size_t present) {
+    programs::program_results results{.contributors = present};
+    programs::discount_empty_sites(counts, 4, results);
+    return results.contributors;
+  };
+  CHECK(contributors({{"table\nsugar", 3}}, 4) == 1);
+  CHECK(contributors({{"table\nage", 1}, {"table\nsugar", 1}}, 4) == 3);
+  CHECK(contributors({{"table", 1}, {"table\nsugar", 2}}, 4) == 1);
+  CHECK(contributors({{"table\nsugar", 2}}, 3) == 1);  // the site that sits out may have values
+  CHECK(contributors({{"table\nsugar", 3}}, 2) == 1);  // 0 would mean that it is unknown
+  CHECK(contributors({{"table\nsugar", 4}}, 4) == 4);
+}
