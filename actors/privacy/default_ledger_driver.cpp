@@ -1,6 +1,7 @@
 #include "actors/privacy/default_ledger_driver.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <span>
 #include <system_error>
 #include <tuple>
@@ -10,8 +11,12 @@
 
 #include "actors/core/task/learning.hpp"
 #include "actors/privacy/ledger/ledger_file_driver.hpp"
+#include "actors/privacy/ledger/shared_ledger_driver.hpp"
 #include "actors/privacy/run_series_driver.hpp"
 #include "actors/system/user_state_driver.hpp"
+#include "messages/types/content_hash.hpp"
+#include "messages/types/octets.hpp"
+#include "messages/types/text_bytes.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/member_paths.hpp"
 
@@ -72,6 +77,55 @@ data_identity identity_for_code(const swarm_options& options, const host_options
   return script.file.empty() ? identity_of_swarm(options) : data_identity{.path = script.file};
 }
 
+/// Hashes what decides which rows a host gets. A row's node follows from its scaled values.
+std::string division_of(const swarm_options& options) {
+  messages::content_hash hash;
+  const auto add_text = [&hash](const std::string& text) {
+    hash.add(text.size());
+    hash.add(messages::bytes_of(text));
+  };
+  const auto add_number = [&hash](double value) { hash.add(std::bit_cast<std::uint64_t>(value)); };
+  hash.add(options.seed);
+  hash.add(options.partition.index());
+  if (const auto* skew = std::get_if<partition::dirichlet>(&options.partition))
+    add_number(skew->alpha);
+  if (const auto* skew = std::get_if<partition::quantity_skew>(&options.partition))
+    add_number(skew->alpha);
+  for (const auto& host : options.hosts.list) {
+    add_text(host.name);
+    hash.add(host.nodes);
+    hash.add(static_cast<std::uint64_t>(host.role));
+  }
+  for (const auto& name : options.privacy.classes) add_text(name);
+  for (const auto& column : options.privacy.columns) {
+    add_text(column.name);
+    for (const auto& word : column.words) add_text(word);
+    for (const double value : {column.mean, column.deviation, column.fill.value_or(column.mean)})
+      add_number(value);
+  }
+  return hash.hex();
+}
+
+/// A table that is not divided keeps its steps when another host of the swarm gets it.
+std::optional<ledger_share> ledger_share_of(const swarm_options& options, const ledger_host& host,
+                                            const std::filesystem::path& ledger) {
+  if (host.name.empty()) return std::nullopt;
+  ledger_share share{division_of(options),
+                     {"host " + messages::to_hex(messages::bytes_of(host.name))}};
+  const auto here = std::ranges::find(options.hosts.list, host.name, &host_options::name);
+  const auto* named = optimizers::path_of(options.data);
+  const auto common = named != nullptr ? *named : std::filesystem::path();
+  if (!host.data.empty() || (here != options.hosts.list.end() && data_of(*here, common) != common))
+    share.names.push_back("table " + ledger.filename().string());
+  return share;
+}
+
+/// For a host without a key file, whose marks and notes cannot be those of the shared ledger.
+std::filesystem::path ledger_of_host(std::string name, const std::filesystem::path& of_data) {
+  std::ranges::replace(name, '/', '_');
+  return of_data.parent_path() / ("host-" + name) / of_data.filename();
+}
+
 }  // namespace
 
 data_identity identity_of_swarm(const swarm_options& options) {
@@ -111,20 +165,14 @@ std::optional<data_identity> identity_of_data(const swarm_options& options, cons
 }
 
 messages::result<found_ledger, std::string> find_user_ledger(const swarm_options& options,
-                                                             const data_identity& data,
-                                                             const std::string& host) {
+                                                             const data_identity& data) {
   const auto state = user_state_folder();
   if (state.empty())
     return messages::failure{std::string("neither XDG_STATE_HOME nor HOME names a folder")};
-  auto folder = state / "ledgers";
+  const auto folder = state / "ledgers";
   std::error_code reported_below;
   if (create_directories(folder, reported_below))
     permissions(folder, std::filesystem::perms::owner_all, reported_below);
-  if (!host.empty()) {
-    auto name = "host-" + host;
-    std::ranges::replace(name, '/', '_');
-    folder /= name;
-  }
   return find_data_ledger(folder, data,
                           options.privacy.protects_members() ? optimizers::ledger_unit::member
                                                              : optimizers::ledger_unit::example);
@@ -132,10 +180,10 @@ messages::result<found_ledger, std::string> find_user_ledger(const swarm_options
 
 messages::result<opened_ledger, std::string> open_default_ledger(
     const swarm_options& options, const default_ledger_request& request) {
-  const auto& own = request.own;
+  auto own = request.own;
   if (!request.data || options.privacy.danger_seeded_noise)
     return opened_ledger{open_ledger_store(own)};
-  auto found = find_user_ledger(options, *request.data, request.host);
+  auto found = find_user_ledger(options, *request.data);
   if (!found && own.empty()) {
     return messages::failure{"a private run needs a ledger, and the default cannot be written (" +
                              found.error() + "); name a file here, or set XDG_STATE_HOME"};
@@ -145,16 +193,20 @@ messages::result<opened_ledger, std::string> open_default_ledger(
                          "only " + own.string() + " records the privacy spent: " + found.error()};
   }
   std::error_code unknown;
-  if (!own.empty() && (request.always_keeps_own || exists(own, unknown))) {
-    // A ledger that was lost is restored at once. The first charge reports any error.
-    if (!exists(own, unknown) && exists(found->path, unknown)) {
-      if (const auto known = ledger_file(found->path).read())
-        std::ignore = ledger_file(own).take_over(*known);
+  if (own.empty() || (!request.always_keeps_own && !exists(own, unknown))) {
+    if (request.host.name.empty()) {
+      return opened_ledger{open_series_store(found->path, series_folder_of_process()),
+                           std::move(found->remark)};
     }
-    return opened_ledger{open_mirrored_store(own, found->path), std::move(found->remark)};
+    own = ledger_of_host(request.host.name, found->path);
   }
-  return opened_ledger{open_series_store(found->path, series_folder_of_process()),
-                       std::move(found->remark)};
+  shared_ledger of_data(found->path, ledger_share_of(options, request.host, found->path));
+  // A ledger that was lost is restored at once. The first charge reports any error.
+  if (!exists(own, unknown)) {
+    if (const auto known = of_data.read(); known && !known->entries.empty())
+      std::ignore = ledger_file(own).take_over(*known);
+  }
+  return opened_ledger{open_mirrored_store(own, std::move(of_data)), std::move(found->remark)};
 }
 
 }  // namespace starling::actors

@@ -29,17 +29,15 @@ struct ledger_host {
 /// Visits each example with its target.
 void visit_examples(const optimizers::dataset& examples, const row_visitor& visit);
 
-/// Returns the data's ledger in the user's state folder. Hosts on one machine may divide one file,
-/// or have equal paths on different disks, so each name has a folder of its own.
+/// Returns the data's ledger in the user's state folder, which all runs and hosts share.
 ///
 /// Errors: a sentence, where that folder cannot be written.
 messages::result<found_ledger, std::string> find_user_ledger(const swarm_options& options,
-                                                             const data_identity& data,
-                                                             const std::string& host = {});
+                                                             const data_identity& data);
 
 struct default_ledger_request {
   std::optional<data_identity> data;
-  std::string host{};
+  ledger_host host{};
   /// The ledger beside the key, the checkpoint or a served training; may be empty.
   std::filesystem::path own{};
   /// Otherwise `own` is kept only if it exists, or if the data have no ledger.

@@ -52,12 +52,26 @@ class file_ledger_store : public ledger_store {
   ledger_file file_;
 };
 
+class shared_ledger_store final : public file_ledger_store {
+ public:
+  explicit shared_ledger_store(const std::filesystem::path& path)
+      : file_ledger_store(path), of_data_(path) {}
+
+  [[nodiscard]] outcome read() const override { return of_data_.read(); }
+  outcome charge(const optimizers::ledger_charge& charge) override {
+    return of_data_.charge(charge);
+  }
+
+ private:
+  shared_ledger of_data_;
+};
+
 /// The data's ledger decides on each charge under its lock, and the own one then takes over the
 /// result. Taking over is idempotent, so processes that share both count no step twice.
 class mirrored_ledger_store final : public file_ledger_store {
  public:
-  mirrored_ledger_store(const std::filesystem::path& own, const std::filesystem::path& of_data)
-      : file_ledger_store(own), own_(own), of_data_(of_data) {}
+  mirrored_ledger_store(const std::filesystem::path& own, shared_ledger of_data)
+      : file_ledger_store(own), own_(own), of_data_(std::move(of_data)) {}
 
   [[nodiscard]] outcome read() const override {
     auto own = own_.read();
@@ -90,7 +104,7 @@ class mirrored_ledger_store final : public file_ledger_store {
 
  private:
   ledger_file own_;
-  ledger_file of_data_;
+  shared_ledger of_data_;
   optimizers::ledger_guard guard_;
 };
 
@@ -125,9 +139,13 @@ std::shared_ptr<ledger_store> open_ledger_store(const std::filesystem::path& pat
   return std::make_shared<file_ledger_store>(path);
 }
 
+std::shared_ptr<ledger_store> open_shared_store(const std::filesystem::path& path) {
+  return std::make_shared<shared_ledger_store>(path);
+}
+
 std::shared_ptr<ledger_store> open_mirrored_store(const std::filesystem::path& own,
-                                                  const std::filesystem::path& of_data) {
-  return std::make_shared<mirrored_ledger_store>(own, of_data);
+                                                  shared_ledger of_data) {
+  return std::make_shared<mirrored_ledger_store>(own, std::move(of_data));
 }
 
 std::filesystem::path ledger_path(const swarm_options& options,

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/core/plan/swarm_options.hpp"
+#include "actors/privacy/ledger/shared_ledger_driver.hpp"
 #include "messages/types/result.hpp"
 #include "optimizers/privacy/ledger/privacy_ledger.hpp"
 
@@ -65,11 +66,14 @@ class memory_ledger final : public ledger_store {
 /// Returns the ledger in this file, or a new one in memory if the path is empty.
 [[nodiscard]] std::shared_ptr<ledger_store> open_ledger_store(const std::filesystem::path& path);
 
+/// Returns the default ledger of a data set, for a run in one process.
+[[nodiscard]] std::shared_ptr<ledger_store> open_shared_store(const std::filesystem::path& path);
+
 /// Returns two ledgers of the same data as one budget, under the lower of their limits. Each charge
 /// goes to both, with what either lacks. The location, marks and notes are those of `own`, which
 /// suffices while the other cannot be written.
-[[nodiscard]] std::shared_ptr<ledger_store> open_mirrored_store(
-    const std::filesystem::path& own, const std::filesystem::path& of_data);
+[[nodiscard]] std::shared_ptr<ledger_store> open_mirrored_store(const std::filesystem::path& own,
+                                                                shared_ledger of_data);
 
 /// Returns `privacy.ledger` or, where that is empty, the run's own: for a host a file beside its
 /// key, named after its data; for one process a file beside the checkpoint, if there is one. Seeded

@@ -15,6 +15,7 @@
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/privacy/noise_plan.hpp"
 #include "actors/privacy/signed_spending.hpp"
+#include "actors/privacy/spending_record_driver.hpp"
 #include "messages/security/stream/key_stream.hpp"
 #include "optimizers/privacy/accounting/epsilon_curve.hpp"
 
@@ -34,7 +35,7 @@ struct earlier_privacy {
 ///
 /// A row belongs to one node, so the ledger is charged for the steps of the node that took most.
 /// Nothing is written before the first charge.
-class privacy_account {
+class privacy_account final : public spending_account {
  public:
   /// `rounds_before`: of the checkpoint that the run resumes from. A ledger that lacks them is
   /// charged for those too.
@@ -78,18 +79,17 @@ class privacy_account {
   /// node's first `charge` pays for it.
   [[nodiscard]] std::uint64_t public_rows(messages::node_id node, std::uint64_t rows);
 
-  /// From now on, charges renew `spending`.
-  void sign_spending() { signs_spending_ = true; }
-  /// What this host is to sign, before anything that it has charged leaves it. Null before the
-  /// first charge. It is replaced when half of its reserve is used.
-  [[nodiscard]] std::shared_ptr<const signed_spending> spending() const { return spending_; }
-  /// Charges what this host has signed before, if the ledger lacks it. Returns the steps.
-  std::uint64_t recover(const signed_spending& claim);
+  void sign_spending() override { signs_spending_ = true; }
+  /// It is replaced when half of its reserve is used.
+  [[nodiscard]] std::shared_ptr<const signed_spending> spending() const override {
+    return spending_;
+  }
+  std::uint64_t recover(const signed_spending& claim) override;
   /// How often `recover` has charged something.
   [[nodiscard]] std::uint64_t recoveries() const { return recoveries_; }
-  /// What another host has signed is kept with this host's ledger.
-  void keep_spending_of(const std::string& host, const signed_spending& claim);
-  [[nodiscard]] std::vector<signed_spending> kept_spending_of(const std::string& host) const;
+  void keep_spending_of(const std::string& host, const signed_spending& claim) override;
+  [[nodiscard]] std::vector<signed_spending> kept_spending_of(
+      const std::string& host) const override;
 
   /// The ledger's total so far.
   [[nodiscard]] double epsilon();
@@ -102,15 +102,7 @@ class privacy_account {
   [[nodiscard]] std::string ledger_location() const { return ledger_->location(); }
 
  private:
-  /// Tells this ledger from the lost ones of the same data.
-  struct ledger_origin {
-    std::string id;
-    std::vector<optimizers::gaussian_steps> inherited;  ///< What it holds of earlier ledgers.
-  };
-
   [[nodiscard]] optimizers::ledger_unit unit() const;
-  ledger_origin& origin();
-  void store_origin();
   void renew_spending();
   void count_recovered(const std::vector<optimizers::gaussian_steps>& steps);
   [[nodiscard]] bool record(const optimizers::gaussian_steps& steps);
@@ -153,7 +145,7 @@ class privacy_account {
   bool closed_ = false;
 
   std::atomic<bool> signs_spending_ = false;
-  std::optional<ledger_origin> origin_;
+  spending_record record_{ledger_, unit()};
   /// The ledger without the steps of this process, and after the last charge.
   std::vector<optimizers::gaussian_steps> held_before_, held_;
   std::uint64_t reserved_ = 0;  ///< The value of `charged_` that `spending_` covers.

@@ -46,7 +46,7 @@ class series_ledger_store final : public ledger_store {
 
  private:
   memory_ledger of_run_;  ///< What was spent before the series, and by this run.
-  ledger_file file_;
+  shared_ledger file_;
 };
 
 optimizers::privacy_ledger readable_ledger(ledger_store::outcome ledger) {
@@ -90,7 +90,7 @@ std::filesystem::path run_series::add(const swarm_options& options) {
   if (recorded_++ == 0) delta_ = privacy.delta;
   const auto file = ledger_behind(ledger);
   if (!accounts_.contains(file)) {
-    const auto now = readable_ledger(ledger_file(file).read());
+    const auto now = readable_ledger(shared_ledger(ledger).read());
     auto before = now;
     if (!is_named && !now.limit) {
       ledger_file copy(folder_ / file.filename());
@@ -149,9 +149,9 @@ std::shared_ptr<ledger_store> open_series_store(const std::filesystem::path& led
                                                 const std::filesystem::path& folder) {
   const auto copy = folder / ledger_behind(ledger).filename();
   if (std::error_code unknown; folder.empty() || !exists(copy, unknown))
-    return open_ledger_store(ledger);
+    return open_shared_store(ledger);
   auto before = ledger_file(copy).read();
-  if (!before) return open_ledger_store(ledger);
+  if (!before) return open_shared_store(ledger);
   return std::make_shared<series_ledger_store>(ledger, *std::move(before));
 }
 

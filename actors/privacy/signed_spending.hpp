@@ -1,6 +1,8 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -40,6 +42,24 @@ struct spending_notice {
   bool operator==(const spending_notice&) const = default;
   static constexpr auto name = "spending_notice";
   static constexpr auto fields(auto& self) { return std::tie(self.mine, self.yours); }
+};
+
+/// What a host's connections need of the account of its run. Thread-safe.
+class spending_account {
+ public:
+  virtual ~spending_account() = default;
+
+  /// From now on, charges renew `spending`.
+  virtual void sign_spending() = 0;
+  /// What this host is to sign, before anything that it has charged leaves it. Null before the
+  /// first charge.
+  [[nodiscard]] virtual std::shared_ptr<const signed_spending> spending() const = 0;
+  /// Charges what this host has signed before, if the ledger lacks it. Returns the steps.
+  virtual std::uint64_t recover(const signed_spending& claim) = 0;
+  /// What another host has signed is kept with this host's ledger.
+  virtual void keep_spending_of(const std::string& host, const signed_spending& claim) = 0;
+  [[nodiscard]] virtual std::vector<signed_spending> kept_spending_of(
+      const std::string& host) const = 0;
 };
 
 [[nodiscard]] std::string encode_spending(const spending_notice& notice);

@@ -252,14 +252,52 @@ class Privacy(unittest.TestCase):
         self.assertEqual([self.fleet.result(name)["stopped_by"] for name in "ab"],
                          ["rounds_done"] * 2)
         spent = self.ledger_epsilon()
-        self.assertEqual(self.data_ledger("host-a/*.ledger")["epsilon"], spent)
+        self.assertEqual(self.data_ledger("a.csv-*.ledger")["epsilon"], spent)
         for old in self.folder.glob("*.ledger*"):
             shutil.rmtree(old) if old.is_dir() else old.unlink()
         self.fleet.forget()
         self.fleet.start()
         self.fleet.wait()
         self.assertIn("no room for a round", self.fleet.log("a"))
-        self.assertEqual(self.data_ledger("host-a/*.ledger")["epsilon"], spent)
+        self.assertEqual(self.data_ledger("a.csv-*.ledger")["epsilon"], spent)
+
+    def assert_hosts_find_no_room(self):
+        self.fleet.start()
+        self.assertEqual(self.fleet.wait(), {"a": 2, "b": 2})
+        for name in "ab":
+            self.assertIn("no room for a round", self.fleet.log(name))
+
+    def test_hosts_find_the_budget_that_one_process_has_spent(self):
+        self.command("run", "swarm.yaml")
+        self.assert_hosts_find_no_room()
+
+    def test_one_process_finds_the_budget_that_hosts_have_spent_on_shares_of_a_file(self):
+        self.fleet.write(SWARM.replace('"{host}.csv"', "a.csv, partition: {kind: iid}"))
+        self.run_hosts()
+        self.assertEqual([self.fleet.result(name)["stopped_by"] for name in "ab"],
+                         ["rounds_done"] * 2)
+        self.assertEqual(self.data_ledger()["epsilon"], self.ledger_epsilon())
+        self.write_alone()
+        self.assertIn("no room for a round", self.command("run", "alone.yaml", status=2))
+
+    def test_a_programs_host_that_loses_its_ledgers_does_not_release_again(self):
+        self.fleet.write("program: p.onnx\ndata: {kind: csv, path: '{host}.csv'}\nhosts:\n")
+        self.command("program", "build", "summary", "--columns=dose", "--bounds=dose=0,40",
+                     "--epsilon=1", "-o", "p.onnx")
+        for name in "ab":
+            self.command("program", "approve", "p.onnx", f"--key={name}.key", "--runs=2")
+        self.run_hosts()
+        shown = "privacy", "ledger", "b.b.csv.ledger"
+        spent = json.loads(self.command(*shown, "--json"))["entries"]
+        state_folder.forget_ledgers()
+        for old in self.folder.glob("b.*.ledger*"):
+            shutil.rmtree(old) if old.is_dir() else old.unlink()
+        self.command(*shown, "--limit=1.2", "--delta=1e-5")  # room for one release
+        self.fleet.forget()
+        self.fleet.start()
+        self.assertNotIn(0, self.fleet.wait().values())
+        self.assertIn("would exceed the ledger's limit", self.fleet.log("b"))
+        self.assertEqual(json.loads(self.command(*shown, "--json"))["entries"], spent)
 
     def test_a_sweep_states_its_total_first_and_records_all_runs(self):
         self.write_alone()

@@ -67,6 +67,7 @@ class Case(unittest.TestCase):
 
     def run_on_hosts(self, fleet, settings):
         """The result at the aggregator, whose folder has been verified."""
+        state_folder.forget_ledgers()
         for name in fleet.names:
             fleet.start(name, more=["--report", f"{name}-report", *settings])
         self.assert_all_end_well(fleet)

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/program/part/local_run.hpp"
+#include "actors/program/swarm/local_release_driver.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/programs/compiler/compiler.hpp"
 #include "optimizers/programs/recorder/control.hpp"

@@ -15,6 +15,7 @@
 namespace starling::actors {
 
 struct plan;
+class spending_account;
 
 /// The core of a member that runs one part of a program.
 class program_member {
@@ -39,6 +40,8 @@ class program_run {
   virtual void host_left(std::size_t host) = 0;
   /// The checkpoint of this round has been written, or the attempt has failed.
   virtual void checkpoint_done(messages::round_number round) = 0;
+  /// What this host signs of its privacy spending, and keeps of the others'. Null in a federation.
+  [[nodiscard]] virtual spending_account* signing_account() = 0;
   /// Adds the outcome. A program that has not finished has not succeeded.
   virtual void complete(run_result& result) const = 0;
 };

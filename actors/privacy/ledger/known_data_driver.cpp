@@ -24,6 +24,8 @@ namespace starling::actors {
 
 namespace {
 
+constexpr std::size_t fingerprint_bytes_max = 16 << 20;  ///< A table takes about 1 KiB.
+
 /// `sketch` is a MinHash of the lines, with one permutation. It keeps a byte of each minimum, which
 /// does not identify a row.
 ///
@@ -31,10 +33,12 @@ namespace {
 struct data_fingerprint {
   std::string path;
   std::int64_t changed = 0;
-  std::uint64_t whole = 0;  ///< Of all lines, in any order.
-  std::vector<int> sketch;  ///< -1: no line fell into that bucket.
+  std::uint64_t whole = 0;                 ///< Of all lines, in any order.
+  std::vector<int> sketch;                 ///< -1: no line fell into that bucket.
+  std::vector<data_fingerprint> tables{};  ///< Of each, where the data have several.
 
-  NLOHMANN_DEFINE_TYPE_INTRUSIVE(data_fingerprint, path, changed, whole, sketch)
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(data_fingerprint, path, changed, whole, sketch,
+                                              tables)
 
   bool operator==(const data_fingerprint&) const = default;
 
@@ -48,6 +52,12 @@ struct data_fingerprint {
       if (sketch[i] == other.sketch[i]) ++equal;
     }
     return path == other.path || whole == other.whole || (filled >= 32 && 3 * equal >= filled);
+  }
+
+  [[nodiscard]] bool has_table(const data_fingerprint& other) const {
+    return std::ranges::any_of(tables, [&other](const data_fingerprint& table) {
+      return table.whole != 0 && table.matches(other);
+    });
   }
 };
 
@@ -110,7 +120,7 @@ void sketch_rows(const std::function<void(const row_visitor&)>& visit_rows,
 }
 
 data_fingerprint fingerprint_beside(const std::filesystem::path& ledger) try {
-  const auto text = optimizers::read_part(ledger.string() + ".data", 0, 1 << 16);
+  const auto text = optimizers::read_part(ledger.string() + ".data", 0, fingerprint_bytes_max);
   return text ? nlohmann::json::parse(*text).get<data_fingerprint>() : data_fingerprint();
 } catch (const nlohmann::json::exception&) {
   return {};
@@ -127,17 +137,40 @@ data_fingerprint fingerprint_of_files(const data_identity& data, const data_fing
   if (stored.path == own.path && stored.changed == own.changed &&
       std::ranges::none_of(data.files, is_query))
     return stored;
-  const auto visit_files = [&data](const row_visitor& visit) {
-    for (const auto& file : data.files) {
-      const auto database = database_of(file);
-      visit_lines(database ? *database : lines_of_data(file), visit);
-    }
+  const auto visit_file = [](const std::filesystem::path& file, const row_visitor& visit) {
+    const auto database = database_of(file);
+    visit_lines(database ? *database : lines_of_data(file), visit);
+  };
+  const auto visit_files = [&](const row_visitor& visit) {
+    for (const auto& file : data.files) visit_file(file, visit);
   };
   sketch_rows(visit_files, own);
+  if (data.files.size() == 1) return own;
+  for (const auto& file : data.files) {
+    auto& table = own.tables.emplace_back();
+    table.path = weakly_canonical(absolute(file));
+    sketch_rows([&](const row_visitor& visit) { visit_file(file, visit); }, table);
+  }
   return own;
 }
 
 using ledger_filter = std::function<bool(const std::filesystem::path&)>;
+
+/// The ledgers in the same folder, without links to `ledger` itself.
+std::vector<std::filesystem::path> other_ledgers(const std::filesystem::path& ledger) {
+  std::vector<std::filesystem::path> found;
+  for (const auto& other : std::set<std::filesystem::path>(
+           std::filesystem::directory_iterator(absolute(ledger).parent_path()), {})) {
+    if (other.extension() == ".ledger" && exists(other) &&
+        !(exists(ledger) && equivalent(other, ledger)))
+      found.push_back(other);
+  }
+  return found;
+}
+
+bool counts_members(const std::filesystem::path& ledger) {
+  return ledger.stem().extension() == ".members";
+}
 
 /// Stores the fingerprint, and links a missing ledger. `subject` begins the sentence it returns.
 std::string link_to_same_data(const std::filesystem::path& ledger, const data_fingerprint& own,
@@ -150,12 +183,13 @@ std::string link_to_same_data(const std::filesystem::path& ledger, const data_fi
                            -1, ' ', false, nlohmann::json::error_handler_t::replace));
     if (!problem.empty()) return problem;
   }
-  for (const auto& other :
-       std::set<std::filesystem::path>(std::filesystem::directory_iterator(folder), {})) {
-    if (other.extension() != ".ledger" || !exists(other) ||
-        (exists(ledger) && equivalent(other, ledger)) || (is_candidate && !is_candidate(other)) ||
-        !fingerprint_beside(other).matches(own))
-      continue;
+  for (const auto& other : other_ledgers(ledger)) {
+    if (is_candidate && !is_candidate(other)) continue;
+    const auto known = fingerprint_beside(other);
+    // A table's own ledger is kept, and is charged by runs on several: see `ledgers_of_tables`.
+    if (known.tables.empty() && own.has_table(known)) continue;
+    const bool is_table = own.tables.empty() && known.has_table(own);
+    if (is_table ? exists(ledger) : !known.matches(own)) continue;
     const auto found = subject + " of the data behind " + other.string();
     if (exists(ledger))
       return found + ", but another ledger: the privacy spent on these rows is that of both";
@@ -220,7 +254,7 @@ messages::result<found_ledger, std::string> find_data_ledger(const std::filesyst
   const bool of_members = unit == optimizers::ledger_unit::member;
   const char* suffix = of_members ? ".members.ledger" : ".ledger";
   const auto has_unit = [of_members](const std::filesystem::path& other) {
-    return (other.stem().extension() == ".members") == of_members;
+    return counts_members(other) == of_members;
   };
   if (!data.visit_rows) {
     const auto ledger = folder / (ledger_name_of(data.path) + suffix);
@@ -231,11 +265,32 @@ messages::result<found_ledger, std::string> find_data_ledger(const std::filesyst
   data_fingerprint own;
   sketch_rows(data.visit_rows, own);
   own.path = "memory-" + short_hash_of(salt + std::to_string(own.whole));
+  for (std::size_t i = 0; data.tables.size() > 1 && i < data.tables.size(); ++i) {
+    auto& table = own.tables.emplace_back();
+    table.path = own.path + '/' + std::to_string(i);
+    sketch_rows(data.tables[i], table);
+  }
   const auto ledger = folder / (own.path + suffix);
   return found_ledger{ledger,
                       link_to_same_data(ledger, own, "the table in memory has the rows", has_unit)};
 } catch (const std::filesystem::filesystem_error& error) {
   return messages::failure{folder.string() + ": " + error.code().message()};
+}
+
+std::vector<std::filesystem::path> ledgers_of_tables(const std::filesystem::path& ledger) try {
+  const auto own = fingerprint_beside(ledger);
+  if (own.tables.empty()) return {};
+  const auto is_own_table = [&own](const data_fingerprint& data) { return own.has_table(data); };
+  std::set<std::filesystem::path> found;
+  for (const auto& other : other_ledgers(ledger)) {
+    if (counts_members(other) != counts_members(ledger)) continue;
+    const auto known = fingerprint_beside(other);
+    if (is_own_table(known) || std::ranges::any_of(known.tables, is_own_table))
+      found.insert(canonical(other));
+  }
+  return {found.begin(), found.end()};
+} catch (const std::filesystem::filesystem_error&) {
+  return {};  // `find_data_ledger` has listed the same folder, and has said so
 }
 
 std::string recognise_data_of_host(const std::filesystem::path& ledger,

@@ -34,6 +34,8 @@ struct data_identity {
   std::filesystem::path path{};  ///< Empty for data in memory.
   std::vector<std::filesystem::path> files{};
   std::function<void(const row_visitor&)> visit_rows{};  ///< Of data in memory.
+  /// The same rows by site, where these have tables of their own.
+  std::vector<std::function<void(const row_visitor&)>> tables{};
 };
 
 struct found_ledger {
@@ -48,5 +50,9 @@ struct found_ledger {
 messages::result<found_ledger, std::string> find_data_ledger(const std::filesystem::path& folder,
                                                              const data_identity& data,
                                                              optimizers::ledger_unit unit);
+
+/// For the ledger of several tables: the other ledgers in its folder that have one of them.
+[[nodiscard]] std::vector<std::filesystem::path> ledgers_of_tables(
+    const std::filesystem::path& ledger);
 
 }  // namespace starling::actors

@@ -62,8 +62,9 @@ std::optional<local_run_error> run_local_peers(std::vector<local_peer>& peers,
 
 }  // namespace
 
-messages::result<local_run_result, local_run_error> run_locally(
-    std::string_view file, const std::vector<local_site>& sites, const local_run_options& options) {
+messages::result<local_run_result, local_run_error> run_parts(
+    std::string_view file, const std::vector<local_site>& sites, const local_run_options& options,
+    const std::function<std::string()>& permit) {
   roster everyone{{static_cast<std::uint32_t>(sites.size())}};
   for (const auto& site : sites) {
     everyone.sites.push_back({site.name, {static_cast<std::uint32_t>(everyone.sites.size())}});
@@ -78,6 +79,10 @@ messages::result<local_run_result, local_run_error> run_locally(
           local_run_error{place, installed.error().message, installed.error().kind}};
     }
     peers.push_back({place, std::move(*installed)});
+  }
+  if (auto why = permit ? permit() : ""; !why.empty()) {
+    return messages::failure{
+        local_run_error{.place = centre, .message = std::move(why), .is_unrecorded = true}};
   }
   if (const auto error = run_local_peers(peers, options)) return messages::failure{*error};
   local_run_result result{peers.back().running.outputs()};

@@ -48,11 +48,13 @@ struct local_run_error {
   std::string message{};                          ///< Without the place.
   std::optional<install_fault> rejected{};        ///< Set if `install` has failed.
   std::optional<part_failure::reason> stopped{};  ///< Set if a part has failed while running.
+  bool is_unrecorded = false;  ///< No ledger has accepted the release, so nothing has run.
 };
 
-/// Runs the centre and all sites of a compiled file on the calling thread, on virtual time.
-messages::result<local_run_result, local_run_error> run_locally(
+/// The core of `run_locally`, which uses no file and so no ledger. `permit` is called once all
+/// parts are installed, before any runs, and returns why they must not; otherwise empty.
+messages::result<local_run_result, local_run_error> run_parts(
     std::string_view file, const std::vector<local_site>& sites,
-    const local_run_options& options = {});
+    const local_run_options& options = {}, const std::function<std::string()>& permit = {});
 
 }  // namespace starling::programs

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/privacy/default_ledger_driver.hpp"
+#include "actors/privacy/ledger/shared_ledger_driver.hpp"
 #include "optimizers/programs/analysis/derived_part.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 
@@ -21,6 +22,12 @@ void visit_table_rows(const optimizers::column_table& table, const actors::row_v
     for (std::size_t i = 0; i < cells->size(); ++i) rows[i].append(",").append((*cells)[i]);
   }
   for (const std::string_view row : rows) visit(row.substr(1));
+}
+
+void visit_site_rows(const local_site& site, const actors::row_visitor& visit) {
+  if (site.settings.table) visit_table_rows(*site.settings.table, visit);
+  for (const auto& slot : site.settings.tables) visit_table_rows(slot.second, visit);
+  if (site.settings.examples) actors::visit_examples(*site.settings.examples, visit);
 }
 
 /// The sites have different rows, so the site that releases most counts.
@@ -44,13 +51,14 @@ optimizers::ledger_charge charge_of_release(double precision) {
 }
 
 actors::data_identity identity_of_rows(std::span<const local_site> sites) {
-  return {.visit_rows = [sites](const actors::row_visitor& visit) {
-    for (const auto& site : sites) {
-      if (site.settings.table) visit_table_rows(*site.settings.table, visit);
-      for (const auto& slot : site.settings.tables) visit_table_rows(slot.second, visit);
-      if (site.settings.examples) actors::visit_examples(*site.settings.examples, visit);
-    }
+  actors::data_identity all{.visit_rows = [sites](const actors::row_visitor& visit) {
+    for (const auto& site : sites) visit_site_rows(site, visit);
   }};
+  for (const auto& site : sites) {
+    all.tables.emplace_back(
+        [&site](const actors::row_visitor& visit) { visit_site_rows(site, visit); });
+  }
+  return all;
 }
 
 std::string record_local_release(std::string_view file, std::span<const local_site> sites) {
@@ -61,8 +69,13 @@ std::string record_local_release(std::string_view file, std::span<const local_si
     return "a private program needs a ledger, and none can be written (" + found.error() +
            "); set XDG_STATE_HOME";
   }
-  const auto charged = actors::open_ledger_store(found->path)->charge(charge_of_release(precision));
+  const auto charged = actors::shared_ledger(found->path).charge(charge_of_release(precision));
   return charged ? std::string() : charged.error().message;
+}
+
+messages::result<local_run_result, local_run_error> run_locally(
+    std::string_view file, const std::vector<local_site>& sites, const local_run_options& options) {
+  return run_parts(file, sites, options, [&] { return record_local_release(file, sites); });
 }
 
 }  // namespace starling::programs

@@ -127,6 +127,9 @@ process_installer::process_installer(const actors::plan& run, const actors::plug
   settings_.push_back(inputs_.centre);
   // A policy's limits on memory, work and time also apply to the centre.
   if (policy_text_) settings_.back().policy = policy;
+  account_ = std::make_unique<actors::release_account>(
+      actors::open_ledger_store(actors::ledger_path(options_, context_.key_file, table_path_)),
+      [this] { return open_ledger(); });
 }
 
 reader_version process_installer::reader() const {
@@ -289,27 +292,29 @@ messages::result<part, rejected_part> process_installer::install_part(messages::
   return *std::move(installed);
 }
 
-std::string process_installer::charge_ledger() {
+actors::release_account::outcome process_installer::open_ledger() const {
   const auto own = actors::ledger_path(options_, context_.key_file, table_path_);
-  auto ledger = actors::open_ledger_store(own);
-  if (options_.privacy.ledger.empty()) {
-    if (!context_.key_file.empty() && !own.empty()) {
-      const auto found = actors::recognise_data_of_host(own, table_path_, context_.key_file);
-      if (!found.empty()) context_.on_remark(found, {run_cause::privacy_warning});
-    }
-    const auto opened = actors::open_default_ledger(
-        options_, {.data = identity_of_sites(options_, inputs_, {host_name_, table_path_}),
-                   .host = host_name_,
-                   .own = own,
-                   .always_keeps_own = !context_.key_file.empty()});
-    if (!opened) return "privacy.ledger: " + opened.error();
-    if (!opened->remark.empty()) context_.on_remark(opened->remark, {});
-    ledger = opened->store;
+  if (!options_.privacy.ledger.empty()) return actors::open_ledger_store(own);
+  if (!context_.key_file.empty() && !own.empty()) {
+    const auto found = actors::recognise_data_of_host(own, table_path_, context_.key_file);
+    if (!found.empty()) context_.on_remark(found, {run_cause::privacy_warning});
   }
-  const auto charged = ledger->charge(charge_of_release(charge_));
-  if (!charged) return charged.error().message;
+  const actors::ledger_host host{host_name_, table_path_};
+  const auto opened =
+      actors::open_default_ledger(options_, {.data = identity_of_sites(options_, inputs_, host),
+                                             .host = host,
+                                             .own = own,
+                                             .always_keeps_own = !context_.key_file.empty()});
+  if (!opened) return messages::failure{"privacy.ledger: " + opened.error()};
+  if (!opened->remark.empty()) context_.on_remark(opened->remark, {});
+  return opened->store;
+}
+
+std::string process_installer::charge_ledger() {
+  const auto ledger = account_->charge(charge_of_release(charge_));
+  if (!ledger) return ledger.error();
   charge_ = 0;
-  const auto path = ledger->location();
+  const auto path = (*ledger)->location();
   context_.on_remark(path.empty() ? "no ledger records this release; privacy.ledger names one"
                                   : "the release is recorded in " + path,
                      {});

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/privacy/release_account_driver.hpp"
 #include "actors/program/site/site_folder_driver.hpp"
 #include "actors/program/swarm/program_inputs.hpp"
 #include "actors/program/swarm/program_plan.hpp"
@@ -32,6 +33,8 @@ class process_installer {
   [[nodiscard]] const process_context& context() const { return context_; }
   /// None unless this is the host of a site.
   [[nodiscard]] const std::optional<approval_folder>& folder() const { return folder_; }
+  /// Unlike the installer, it is thread-safe.
+  [[nodiscard]] actors::release_account& account() { return *account_; }
 
   /// Takes the file from the centre if it has the hash, and keeps a copy for the site's owner.
   [[nodiscard]] std::optional<stop_cause> receive(std::string file);
@@ -45,6 +48,8 @@ class process_installer {
 
  private:
   void read_file(bool has_centre);
+  /// Reads only what the constructor has set.
+  [[nodiscard]] actors::release_account::outcome open_ledger() const;
   [[nodiscard]] std::string charge_ledger();
   void open_table(std::size_t site, bool is_only_site);
   [[nodiscard]] messages::result<site_policy, rejected_part> approved_policy();
@@ -62,6 +67,7 @@ class process_installer {
   double charge_ = 0;  ///< Still to be recorded: the inverse square of the noise multiplier.
   std::filesystem::path table_path_;
   std::string host_name_;  ///< Empty unless this is the host of a site.
+  std::unique_ptr<actors::release_account> account_;
   program_digest hash_;
   std::string file_;
   std::filesystem::path file_path_;

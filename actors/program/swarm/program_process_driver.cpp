@@ -34,7 +34,9 @@ class program_process final : public actors::program_run,
         left_(run.options.hosts.list.size()),
         written_(run.rounds_before()),
         totals_(installer_.sites().size() + 1),
-        self_(installer_.context().self) {
+        self_(installer_.context().self),
+        // A federation's plans fix their defaults, and its sites sign their spending themselves.
+        signs_spending_(run.options.defaults.set == default_set::current) {
     auto terms = terms_of(run, installer_.sites());
     terms.program = installer_.hash();
     terms_ = std::make_shared<const run_terms>(std::move(terms));
@@ -65,6 +67,9 @@ class program_process final : public actors::program_run,
   }
   void host_left(std::size_t host) override { left_[host] = true; }
   void checkpoint_done(messages::round_number round) override { written_ = round.value; }
+  actors::spending_account* signing_account() override {
+    return signs_spending_ ? &installer_.account() : nullptr;
+  }
 
   void complete(run_result& result) const override {
     const std::scoped_lock lock(mutex_);
@@ -268,6 +273,7 @@ class program_process final : public actors::program_run,
   std::atomic<std::uint64_t> written_;
   std::vector<member_totals> totals_;
   std::shared_ptr<const messages::identity> self_;
+  bool signs_spending_;
   std::vector<messages::peer_id> signers_;
   std::shared_ptr<const run_terms> terms_;
   std::optional<sent_log> log_;

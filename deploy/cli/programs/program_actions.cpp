@@ -62,6 +62,7 @@ std::string compiled_program(const program_arguments& a,
 }
 
 [[noreturn]] void reject_local_run(const programs::local_run_error& error) {
+  if (error.is_unrecorded) throw std::runtime_error(error.message);
   const auto text = error.place + ": " + error.message;
   const bool small_cell = error.stopped == programs::part_failure::reason::policy;
 
@@ -193,10 +194,6 @@ int run_program_locally(const program_arguments& a) {
   if (!run) {
     report.release();
     reject_local_run(run.error());
-  }
-  if (const auto problem = programs::record_local_release(bytes, sites); !problem.empty()) {
-    report.release();
-    throw std::runtime_error(problem);
   }
   auto results = local_results(file, *run);
   if (results.options.contains("total-cell"))

@@ -10,6 +10,7 @@
 #include "actors/program/roles/data_source.hpp"
 #include "actors/program/roles/roles.hpp"
 #include "actors/program/roles/saved_values.hpp"
+#include "actors/program/swarm/local_release_driver.hpp"
 #include "actors/program/swarm/program_inputs.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/compiler/compiler.hpp"

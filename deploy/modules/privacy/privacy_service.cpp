@@ -91,7 +91,7 @@ std::string choose_ledger(const swarm_options& options, const std::optional<host
   }
   auto opened = actors::open_default_ledger(
       options, {.data = actors::identity_of_data(options, own, {flags.name, flags.data}),
-                .host = flags.name,
+                .host = {flags.name, flags.data},
                 .own = actors::ledger_path(options, flags.key, own_data_path(options, flags)),
                 .always_keeps_own = host.has_value()});
   if (!opened) throw invalid_swarm("privacy.ledger", opened.error());

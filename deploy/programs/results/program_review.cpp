@@ -99,9 +99,9 @@ site_check check_at_site(std::string_view bytes, const std::vector<std::string>&
   if (const auto& breach = part->failure()) check.problem = breach->message;
   if (!tries || peers.sites.size() > 1 || !check.problem.empty()) return check;
   const auto run =
-      programs::run_locally(bytes, {site},
-                            {.centre = {.policy = site.settings.policy},
-                             .interrupted = [polls = 0]() mutable { return ++polls > 2000; }});
+      programs::run_parts(bytes, {site},
+                          {.centre = {.policy = site.settings.policy},
+                           .interrupted = [polls = 0]() mutable { return ++polls > 2000; }});
   check.was_run = static_cast<bool>(run);
   if (run) check.withdrawals = run->sites[0].withdrawals;
   if (!run && run.error().stopped == programs::part_failure::reason::policy)
@@ -239,7 +239,7 @@ programs::program_results evaluate_results(programs::program_results fitted,
     programs::add_fitted_model(fitted, options);
   }
   const auto bytes = optimizers::write_onnx(programs::build_bundled("validate", options));
-  const auto run = programs::run_locally(
+  const auto run = programs::run_parts(
       bytes, {{site.empty() ? "table" : site,
                {.table = std::move(table), .policy = programs::site_policy::permissive()}}});
   if (!run) throw std::invalid_argument(run.error().message);

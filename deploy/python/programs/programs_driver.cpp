@@ -236,6 +236,8 @@ object dict_of_local_run(const programs::program_file& file, programs::local_run
 
 [[noreturn]] void raise_local_run_error(const programs::local_run_error& error) {
   using reason = programs::part_failure::reason;
+  if (error.is_unrecorded)
+    raise_from_programs("ProgramFailed", error.message, "policy", error.place);
   const auto message = error.place + ": " + error.message;
   if (error.rejected) {
     raise_from_programs("ProgramRejected", message, to_string(*error.rejected), error.place);
@@ -279,8 +281,6 @@ object program_run(const object& arguments) {
     return programs::run_locally(file, sites, options);
   }();
   if (!run) raise_local_run_error(run.error());
-  if (const auto problem = programs::record_local_release(file, sites); !problem.empty())
-    raise_from_programs("ProgramFailed", problem, "policy", programs::centre);
   return dict_of_local_run(programs::read_program(file), *std::move(run));
 }
 

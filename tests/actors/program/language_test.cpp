@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "actors/program/components/bundled_components.hpp"
-#include "actors/program/part/local_run.hpp"
+#include "actors/program/swarm/local_release_driver.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/programs/compiler/compiler.hpp"
 #include "optimizers/programs/recorder/operators.hpp"

@@ -3,28 +3,37 @@
 #include <algorithm>
 
 #include "actors/core/identity/agreement_message.hpp"
+#include "actors/core/reports/program_run.hpp"
 #include "actors/network/membership/host_lists.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "messages/text/hexadecimal.hpp"
 
 namespace starling::actors {
 
+namespace {
+
+spending_account* signing_account_of(const plan& run) {
+  if (run.program) return run.program->signing_account();
+  return run.agreement && !run.agreement->in_federation ? run.privacy.get() : nullptr;
+}
+
+}  // namespace
+
 spending_exchange::spending_exchange(const courier_context& peer)
-    : peer_(peer),
-      is_active_(peer.run->privacy && peer.run->agreement && !peer.run->agreement->in_federation) {
-  if (is_active_) peer_.run->privacy->sign_spending();
+    : peer_(peer), account_(signing_account_of(*peer.run)) {
+  if (account_ != nullptr) account_->sign_spending();
 }
 
 std::string spending_exchange::greeting() {
-  return is_active_ ? notice(true) : "";
+  return account_ != nullptr ? notice(true) : "";
 }
 
 std::string spending_exchange::news() {
-  return is_active_ && peer_.run->privacy->spending() != told_ ? notice(false) : "";
+  return account_ != nullptr && account_->spending() != told_ ? notice(false) : "";
 }
 
 std::string spending_exchange::notice(bool returns_kept) {
-  const auto& account = *peer_.run->privacy;
+  const auto& account = *account_;
   spending_notice out;
   told_ = account.spending();
   if (told_) out.mine.push_back(sign_spending(*told_, peer_.settings.self->keys.signing()));
@@ -43,9 +52,9 @@ bool spending_exchange::is_own_key(const std::string& peer_id) const {
 }
 
 void spending_exchange::hear(std::string_view bytes) {
-  const auto heard = is_active_ ? decode_spending(bytes) : std::nullopt;
+  const auto heard = account_ != nullptr ? decode_spending(bytes) : std::nullopt;
   if (!heard) return;
-  auto& account = *peer_.run->privacy;
+  auto& account = *account_;
   for (const auto& claim : heard->mine) account.keep_spending_of(peer_.listed().name, claim);
   std::uint64_t steps = 0;
   for (const auto& claim : heard->yours) {

@@ -8,10 +8,12 @@
 
 namespace starling::actors {
 
+class spending_account;
 struct signed_spending;
 
 /// Tells one other host what privacy this one has spent, keeps what that one says of itself, and
-/// returns it on each connection. It does nothing without privacy, or in a federation.
+/// returns it on each connection. It does nothing in a federation, or in a training without
+/// privacy.
 class spending_exchange {
  public:
   explicit spending_exchange(const courier_context& peer);
@@ -29,7 +31,7 @@ class spending_exchange {
   [[nodiscard]] bool is_own_key(const std::string& peer_id) const;
 
   const courier_context& peer_;
-  bool is_active_;
+  spending_account* account_;  ///< Belongs to the plan; null: nothing is exchanged.
   std::shared_ptr<const signed_spending> told_;
 };
 
