@@ -87,6 +87,20 @@ class HostReleases(unittest.TestCase):
                     self.assertEqual(self.fleet.result(name).get("warnings"),
                                      self.fleet.result("b").get("warnings"))
 
+    def test_beside_0_5_0_secure_sums_have_equal_weights(self):
+        masked = ("--set=topology.kind=star", "--set=secure_aggregation.enabled=true",
+                  "--set=data.partition.kind=quantity_skew")
+        losses = []
+        for upgraded in "", "ac", "abc":
+            self.fleet.forget()
+            for name in "abc":
+                self.start(name, *masked, release=None if name in upgraded else "0.5.0")
+            self.one_record()
+            losses.append(self.fleet.result("a")["per_round"][-1]["loss"])
+            self.assertEqual("all nodes weigh the same" in self.fleet.log("a"), upgraded == "ac")
+        self.assertAlmostEqual(losses[1], losses[0], places=4)
+        self.assertNotAlmostEqual(losses[2], losses[0], places=4)
+
     def test_a_file_that_names_edition_2_keeps_the_majority_and_the_agreed_model(self):
         self.start("b", "--set=swarm.edition=2", release="0.5.0")
         self.start("ac", "--set=swarm.edition=2")
