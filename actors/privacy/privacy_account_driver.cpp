@@ -35,8 +35,9 @@ std::string ways_to_continue(const optimizers::privacy_ledger& ledger,
   if (location.empty()) return {};
   const auto raise = "`starling privacy ledger " + location + " --limit E --delta D`";
   if (ledger.limit) return "\nhint: the data's owner can raise the limit with " + raise;
-  return "\nhint: raise privacy.epsilon, or allow a larger total with " + raise +
-         "; for trials whose results stay with you, set privacy.danger_seeded_noise; for data "
+  return "\nhint: allow a larger total with " + raise +
+         ", which gives this run all its rounds, or raise privacy.epsilon; for trials whose "
+         "results stay with you, set privacy.danger_seeded_noise; for data "
          "about other people, name another file in privacy.ledger";
 }
 

@@ -13,6 +13,7 @@
 
 #include "messages/types/random.hpp"
 #include "optimizers/datasets/columns/cell_parser.hpp"
+#include "optimizers/datasets/typed/given_names.hpp"
 #include "optimizers/datasets/typed/identifier_names.hpp"
 
 namespace starling::optimizers {
@@ -135,6 +136,7 @@ class identifier_search {
   struct found_column {
     name_kind what;
     value_numbers numbers;
+    bool is_of_others = false;  ///< Such as a doctor or a next of kin: it is never the person.
   };
 
   [[nodiscard]] const typed_column& column(std::size_t position) const {
@@ -149,7 +151,9 @@ class identifier_search {
     const bool is_certain = is_declared || (!holds_numbers(column(position)) &&
                                             are_mostly(sample, looks_like_email_address));
     const bool may_fit_name = is_named && can_be_identifiers(sample, meaning);
-    if (!is_certain && !may_fit_name &&
+    const bool has_names = meaning.what != name_kind::ordinary &&
+                           !holds_numbers(column(position)) && are_names_of_people(sample);
+    if (!is_certain && !may_fit_name && !has_names &&
         (meaning.what == name_kind::ordinary || !are_texts_or_codes(sample) ||
          has_few_values(sample)))
       return;
@@ -161,6 +165,17 @@ class identifier_search {
     } else if (numbers.repeats() && numbers.values() >= values_by_name_min) {
       possible_aliases_.emplace(numbers.count, position);
     }
+    if (has_names && !found_.contains(position))
+      found_.emplace(position,
+                     found_column{name_kind::person, number_values(column(position), rows_), true});
+  }
+
+  /// No list has all given names, so a quarter of them suffice.
+  static bool are_names_of_people(column_cells& sample) {
+    const auto& words = sample.coded().words;
+    return !words.empty() &&
+           4 * std::ranges::count_if(words, names_a_person) >= std::ssize(words) &&
+           are_mostly(sample, looks_like_full_name);
   }
 
   static bool are_mostly(column_cells& sample, bool (*holds)(std::string_view)) {
@@ -246,12 +261,13 @@ class identifier_search {
       return number_values(column(*declared_), rows_).repeats() ? declared_ : std::nullopt;
     // Where each row has a patient's number of its own, equal first names are different people.
     const bool has_whole = std::ranges::any_of(found_, [](const auto& one) {
-      return one.second.what == name_kind::person && one.second.numbers.missing == 0;
+      return one.second.what == name_kind::person && one.second.numbers.missing == 0 &&
+             !one.second.is_of_others;
     });
     std::optional<std::tuple<bool, std::size_t, std::size_t>> best;
     for (const auto& [position, one] : found_) {
       const bool is_part = one.what == name_kind::name_part;
-      if (!one.numbers.repeats() || (is_part && has_whole)) continue;
+      if (one.is_of_others || !one.numbers.repeats() || (is_part && has_whole)) continue;
       const std::tuple rank(is_part, one.numbers.count, position);
       if (!best || rank < *best) best = rank;
     }

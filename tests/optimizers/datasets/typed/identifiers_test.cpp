@@ -54,6 +54,19 @@ TEST_CASE("identifiers: a name suffices, unless the values are few, small or fra
   CHECK_FALSE(typed_table::open({.person = "nobody"}, text));
 }
 
+TEST_CASE("identifiers: a few names of other people identify them, and names of places do not") {
+  const auto with = [](const texts& values) {
+    return identifiers_in(visits_with("mrn,c", [&values](int p) {
+      return std::to_string(7000 + p) + ',' + values[static_cast<std::size_t>(p) % values.size()];
+    }));
+  };
+  CHECK(with({"Elif Wojcik", "Tamsin Oyelaran", "Bogdan Ruiz"}) == texts{"mrn*", "c"});
+  CHECK(with({"Dr. Okafor", "Dr. Lindqvist"}) == texts{"mrn*", "c"});
+  CHECK(with({"\"WOJCIK, Elif\"", "\"RUIZ, Bogdan\""}) == texts{"mrn*", "c"});
+  CHECK(with({"New York", "San Jose", "Santa Maria", "Victoria Falls"}) == texts{"mrn*"});
+  CHECK(with({"Hong Kong", "Los Angeles", "Cape Town", "Las Vegas", "Ann Arbor"}) == texts{"mrn*"});
+}
+
 TEST_CASE("identifiers: the content shows names, addresses, codes of people and their aliases") {
   CHECK(identifiers_in(visits_with("c", full_name)) == texts{"c*"});
   CHECK(identifiers_in(visits_with("c", [](int p) { return opaque_code(p) + "@example.org"; })) ==
