@@ -17,16 +17,17 @@ namespace starling::deploy {
 
 namespace {
 
-/// Empty where the metrics are open: on loopback, unless the user has given a token.
-std::string token_of_metrics(const std::string& address, const run_wishes& wishes) try {
-  if (!wishes.metrics_token.empty() || transports::names_loopback(address))
-    return wishes.metrics_token;
+struct scrape_token {
+  std::string text;              ///< Empty: the metrics are open.
+  std::filesystem::path file{};  ///< Empty unless it is the user's stored one.
+};
+
+scrape_token token_of_metrics(const std::string& address, const std::string& given) try {
+  if (!given.empty() || transports::names_loopback(address)) return {given};
   const auto folder = actors::user_state_folder();
   if (folder.empty()) throw std::runtime_error("neither XDG_STATE_HOME nor HOME names a folder");
   const auto file = folder / user_metrics_token_file;
-  auto token = stored_token(file);
-  if (wishes.on_news) wishes.on_news({.text = "the metrics need the token in " + file.string()});
-  return token;
+  return {stored_token(file), file};
 } catch (const std::runtime_error& error) {
   throw invalid_swarm("--metrics", "beyond loopback, metrics need a token, and none can be kept: " +
                                        std::string(error.what()) +
@@ -37,12 +38,14 @@ std::shared_ptr<actors::swarm_metrics> open_metrics(const std::string& swarm,
                                                     const run_wishes& wishes) {
   std::shared_ptr<actors::swarm_metrics> metrics;
   if (wishes.metrics) {
-    auto listening =
-        actors::swarm_metrics::listen(*wishes.metrics, token_of_metrics(*wishes.metrics, wishes));
+    const auto token = token_of_metrics(*wishes.metrics, wishes.metrics_token);
+    auto listening = actors::swarm_metrics::listen(*wishes.metrics, token.text);
     if (!listening) throw invalid_swarm("--metrics", listening.error());
     metrics = *std::move(listening);
     if (wishes.on_news)
       wishes.on_news({.text = "metrics on port " + std::to_string(metrics->page().port())});
+    if (wishes.on_news && !token.file.empty())
+      wishes.on_news({.text = "the metrics need the token in " + token.file.string()});
   }
   if (!wishes.collector) return metrics;
   if (!metrics) metrics = std::make_shared<actors::swarm_metrics>();
