@@ -116,7 +116,7 @@ class Deployment(consortium.Consortium):
         self.assertIn("<u>first</u>", self.in_chromium("north", "not masked", "Approve"))
         self.verified(run)
         run = self.submit()
-        self.in_chromium("north", "not masked", "Deny", "<u>no</u>")
+        self.in_chromium("north", "lab asks for a run", "Deny", "<u>no</u>")
         self.ends(run, "denied")
         self.configure("south", {"epsilon": 8})
         run = self.submit(file="private.yaml")

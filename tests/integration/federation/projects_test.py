@@ -238,8 +238,9 @@ class Projects(consortium.Consortium):
         for file in self.folder.glob("north/runs/*/**/*"):
             name = "/".join(file.relative_to(self.folder).parts[3:])
             if file.is_file() and not file.read_bytes().startswith(b"starling sealed"):
-                self.assertRegex(name, r"^(files/|approvals/|(run|result|provenance|table)\.json|"
-                                       r"pid|swarm.yaml|report/(manifest|tree-heads|audit-log))")
+                self.assertRegex(name, r"^(files/|approvals/|(run|result|provenance|table|shown)"
+                                       r"\.json|pid|swarm.yaml|"
+                                       r"report/(manifest|tree-heads|audit-log))")
         sent, = self.folder.glob("north/runs/*/approvals/sent.jsonl")
         trained, = self.folder.glob(f"north/runs/{run}*")
         scored, = self.folder.glob(f"north/runs/{evaluation}*")

@@ -22,6 +22,7 @@ namespace {
 bool server_confirms(const fs::path& folder) {
   std::error_code problem;
   fs::create_directory(folder / "confirm", problem);
+  inherit_owner(folder / "confirm");
   auto request = (folder / "confirm" / "XXXXXX").string();
   if (!actors::descriptor(::mkostemp(request.data(), O_CLOEXEC)).open()) return false;
   const auto deadline = transports::now() + std::chrono::seconds(20);

@@ -27,17 +27,14 @@ json read_json(const fs::path& path) try {
   throw std::runtime_error(path.string() + ": " + error.what());
 }
 
-namespace {
-
 void inherit_owner(const fs::path& path) {
   struct stat above {};
   if (::geteuid() == 0 && ::stat(path.parent_path().c_str(), &above) == 0 && above.st_uid != 0)
     std::ignore = ::lchown(path.c_str(), above.st_uid, above.st_gid);
 }
 
-}  // namespace
-
 void make_folder(const fs::path& path) {
+  if (path.has_parent_path() && !exists(path.parent_path())) make_folder(path.parent_path());
   if (!fs::create_directories(path)) return;
   inherit_owner(path);
   actors::flush_directory(path.parent_path());

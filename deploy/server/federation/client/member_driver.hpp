@@ -33,6 +33,8 @@ json read_json(const fs::path& path);
 void make_folder(const fs::path& path);
 /// Creates its folder. The file is on the disk, and only its owner can read it.
 void write_file(const fs::path& path, std::string_view content);
+/// Gives what root has made to the owner of its folder, whose server must be able to change it.
+void inherit_owner(const fs::path& path);
 /// Held until the result is destroyed.
 actors::descriptor lock_file(const fs::path& path, bool wait);
 /// Creates the key if it is missing and `create` is set.
