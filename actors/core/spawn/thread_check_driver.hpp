@@ -3,11 +3,14 @@
 #include <cstddef>
 #include <future>
 #include <memory>
+#include <new>
 #include <stdexcept>
 #include <string>
 #include <system_error>
 #include <thread>
 #include <vector>
+
+#include <sys/mman.h>
 
 #include "messages/threads/thread_driver.hpp"
 
@@ -18,8 +21,12 @@ namespace starling::actors {
 inline void require_threads(std::size_t count) {
   // glibc aborts if a new thread finds no memory for its thread-local objects.
   constexpr std::size_t spare_bytes = std::size_t{8} << 20U;
-  const auto spare = std::make_unique_for_overwrite<char[]>(spare_bytes);  // NOLINT(*-c-arrays)
-  *static_cast<volatile char*>(spare.get()) = 0;  // or the allocation is removed
+  // Not from malloc, which may keep freed memory where only this thread can use it.
+  void* const mapped =
+      ::mmap(nullptr, spare_bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (mapped == MAP_FAILED) throw std::bad_alloc();
+  const auto unmap = [](void* first) { ::munmap(first, spare_bytes); };
+  const std::unique_ptr<void, decltype(unmap)> spare(mapped, unmap);
   messages::first_failure ignored;
   std::vector<std::jthread> started;
   started.reserve(count);
