@@ -99,7 +99,7 @@ std::vector<std::int32_t> unless_clipped(const plan& run, weighted_words::encode
   ++run.counters->bucket_updates;
   if (update.clipped == 0 && update.is_coarse) ++run.counters->bucket_updates_coarse;
   run.counters->bucket_values_clipped.fetch_add(update.clipped, std::memory_order_relaxed);
-  if (update.clipped > 0) std::ranges::fill(update.words, 0);
+  if (update.clipped > 0 && !clips_updates(run)) std::ranges::fill(update.words, 0);
   return std::move(update.words);
 }
 
@@ -117,6 +117,11 @@ double word_unit(const plan& run, messages::round_number round) {
 bool sums_carry_weights(const plan& run, messages::round_number round) {
   return run.weighted_sums && !(run.presence && run.presence->has_unweighted_sums) &&
          run.live.rules->at(round)->is_mean_by_examples;
+}
+
+bool clips_updates(const plan& run) {
+  return (run.presence && run.presence->has_unweighted_sums) ||
+         (run.resumed && !run.resumed->notes.contains(unclipped_sums_note));
 }
 
 std::size_t word_count(const plan& run, const messages::tensor& base,

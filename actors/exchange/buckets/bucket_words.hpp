@@ -23,6 +23,13 @@ inline constexpr double bucket_range_default = 64;
 /// a sum asks once, and then goes by the number of its words.
 [[nodiscard]] bool sums_carry_weights(const plan& run, messages::round_number round);
 
+/// Among the notes of a checkpoint whose run does not clip.
+inline constexpr const char* unclipped_sums_note = "unclipped sums";
+
+/// Whether an update beyond the range is clipped, with a warning, instead of failing the run. So it
+/// is in a run that release 0.5.0 has stored, or takes part in.
+[[nodiscard]] bool clips_updates(const plan& run);
+
 /// Without weights: one for each parameter, and with `plan::wide_statistics` another for each
 /// running statistic.
 [[nodiscard]] std::size_t word_count(const plan& run, const messages::tensor& base,

@@ -8,6 +8,7 @@
 #include "actors/exchange/buckets/bucket_rows.hpp"
 #include "actors/exchange/buckets/bucket_setup_driver.hpp"
 #include "actors/exchange/buckets/bucket_summary.hpp"
+#include "actors/exchange/buckets/bucket_words.hpp"
 
 namespace starling::actors {
 
@@ -45,9 +46,11 @@ void register_secure(registry& into) {
   into.checkpoint_notes.add([](const plan& run, std::map<std::string, std::string>& notes) {
     if (run.weighted_sums && !(run.presence && run.presence->has_unweighted_sums))
       notes[weighted_sums_note] = "yes";
+    if (run.buckets && !clips_updates(run)) notes[unclipped_sums_note] = "yes";
   });
   into.round_closed.add([](const plan& run, round_report&, std::optional<stop_reason>& stop) {
-    if (run.counters->bucket_values_clipped > 0) stop = stop_reason::node_failed;
+    if (run.counters->bucket_values_clipped > 0 && !clips_updates(run))
+      stop = stop_reason::node_failed;
   });
   into.summarise.add([](const plan& run, run_result& result) {
     if (!run.buckets) return;
@@ -55,9 +58,10 @@ void register_secure(registry& into) {
     for (auto& warning : bucket_warnings(run))
       result.warn(run_cause::sums_inexact, std::move(warning));
     if (run.counters->bucket_values_clipped == 0) return;
+    result.warn(run_cause::sums_clipped, clipping_failure(run));
+    if (clips_updates(run)) return;
     result.stopped_by = stop_reason::node_failed;
     result.detail = clipping_failure(run);
-    result.warn(run_cause::sums_clipped, result.detail);
   });
 }
 

@@ -32,6 +32,16 @@ TEST_CASE(
   CHECK(mean == change_by({0.25F, -2, 0}).parameters);
 }
 
+TEST_CASE("a run that release 0.5.0 has stored goes on clipping, and a later one does not") {
+  const auto run = secure_plan(topology::star{}, 4, 1, {.range = 2});
+  const auto at_end = actors::update_words(*run, {0}, change_by({0.25F, -2, 0}));
+  auto stored = std::make_shared<actors::checkpoint>();
+  run->resumed = stored;
+  CHECK(actors::update_words(*run, {0}, change_by({0.25F, -100, 0})) == at_end);
+  stored->notes[actors::unclipped_sums_note] = "yes";
+  CHECK(actors::update_words(*run, {0}, change_by({0.25F, -100, 0})) == std::vector{0, 0, 0});
+}
+
 TEST_CASE("a running statistic has a second word, and is not clipped") {
   auto run = secure_plan(topology::star{}, 4, 1, {.range = 2});
   run->running_statistics = {1, 2};
