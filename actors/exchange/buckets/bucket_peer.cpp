@@ -6,6 +6,7 @@
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
 #include "actors/exchange/buckets/bucket_rows.hpp"
+#include "messages/assertion.hpp"
 
 namespace starling::actors {
 
@@ -77,6 +78,7 @@ std::optional<messages::time_point> bucket_peer::next_deadline() const {
 }
 
 std::optional<messages::contribution> bucket_peer::take() {
+  STARLING_ASSERT(sum_.has_value(), "a bucket's row is taken before its sum has begun");
   auto row = sum_->row();
   if (row) row->samples = announced_samples(row->samples.value, sum_->survivors().size());
   sum_.reset();

@@ -238,7 +238,7 @@ json site_core::row_of(const local_run& run) const {
               {"state", run.status.state},
               {"reason", run.status.reason},
               {"round", run.status.round}});
-  if (run.status.state == site_state::pending && awaits_approval(run))
+  if (run.status.state == site_state::pending && run.known && awaits_approval(run))
     row.update({{"disclosure", run.known->review.disclosure},
                 {"needs", run.known->review.needs},
                 {"scope", run.known->review.scope},
