@@ -137,7 +137,7 @@ bool has_few_neighbours(const swarm_options& o, swarm_use use) {
 bool may_have_running_statistics(const swarm_options& o) {
   if (const auto* network = std::get_if<model::network>(&o.model)) {
     return std::ranges::any_of(
-        network->stack, [](const std::string& layer) { return layer.starts_with("batch_norm"); });
+        network->stack, [](const std::string& layer) { return layer.contains("batch_norm"); });
   }
   return keys_set(o, "model.*").empty() || o.own.contains("model") ||
          std::holds_alternative<model::torchscript>(o.model) ||

@@ -43,7 +43,7 @@ bool has_batch_norm(facts f) {
   const auto* network = std::get_if<model::network>(&f.options.model);
   if (network == nullptr || !f.learns || f.own.learned || f.own.make_learned) return false;
   return std::ranges::any_of(
-      network->stack, [](const std::string& layer) { return layer.starts_with("batch_norm"); });
+      network->stack, [](const std::string& layer) { return layer.contains("batch_norm"); });
 }
 
 bool sets_privacy_keys(facts f) {

@@ -236,7 +236,7 @@ TEST_CASE("settings that would leak are rejected") {
       {"privacy.columns", [](auto& o) { o.data = dataset::csv{.scale = dataset::scaling::range}; }},
       {"group_norm",
        [](auto& o) {
-         o.model = model::network{{"batch_norm", "dense auto"}};
+         o.model = model::network{{" batch_norm", "dense auto"}};
        }},
       {"only whole updates", [](auto& o) { o.strategy = strategy::process{{"train"}}; }},
       {"clipped sum",
