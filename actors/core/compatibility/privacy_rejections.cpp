@@ -42,8 +42,8 @@ bool fits_table_to_rows(facts f) {
 bool has_batch_norm(facts f) {
   const auto* network = std::get_if<model::network>(&f.options.model);
   if (network == nullptr || !f.learns || f.own.learned || f.own.make_learned) return false;
-  return std::ranges::any_of(
-      network->stack, [](const std::string& layer) { return layer.contains("batch_norm"); });
+  return std::ranges::any_of(network->stack,
+                             [](const std::string& layer) { return layer.contains("batch_norm"); });
 }
 
 bool sets_privacy_keys(facts f) {
