@@ -234,18 +234,14 @@ TEST_CASE("settings that would leak are rejected") {
       {"move or repeat", [](auto& o) { o.partition = partition::resampled{}; }},
       {"tokenize", [](auto& o) { o.data = dataset::text{"missing.txt"}; }},
       {"privacy.columns", [](auto& o) { o.data = dataset::csv{.scale = dataset::scaling::range}; }},
-      {"group_norm",
-       [](auto& o) {
-         o.model = model::network{{" batch_norm", "dense auto"}};
-       }},
+      {"group_norm", [](auto& o) { o.model = model::network{{" batch_norm", "dense auto"}}; }},
       {"only whole updates", [](auto& o) { o.strategy = strategy::process{{"train"}}; }},
       {"clipped sum",
        [](auto& o) {
          o.privacy.unit = privacy_unit::member;
          o.aggregation.rule = rule::median{};
        }},
-      {"trusted aggregator",
-       [](auto& o) {
+      {"trusted aggregator", [](auto& o) {
          o.privacy.unit = privacy_unit::member;
          o.topology = topology::mesh{};
        }}};
