@@ -10,6 +10,7 @@
 #include "deploy/config/table_defaults.hpp"
 #include "deploy/config/workloads.hpp"
 #include "messages/assertion.hpp"
+#include "optimizers/core/models/layer_keywords.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -136,8 +137,7 @@ bool has_few_neighbours(const swarm_options& o, swarm_use use) {
 /// Decided by the options alone, because a host without clients must come to the same value.
 bool may_have_running_statistics(const swarm_options& o) {
   if (const auto* network = std::get_if<model::network>(&o.model)) {
-    return std::ranges::any_of(
-        network->stack, [](const std::string& layer) { return layer.contains("batch_norm"); });
+    return optimizers::has_layer(network->stack, optimizers::layer_keyword::batch_norm);
   }
   return keys_set(o, "model.*").empty() || o.own.contains("model") ||
          std::holds_alternative<model::torchscript>(o.model) ||

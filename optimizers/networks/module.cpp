@@ -3,16 +3,15 @@
 
 #include <algorithm>
 #include <cmath>
+#include <variant>
 
 #include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/layers/layer_description.hpp"
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/layer_keywords.hpp"
 #include "optimizers/core/models/picture_inputs.hpp"
 #include "optimizers/core/models/zoo.hpp"
 #include "optimizers/networks/build_network.hpp"
-#include "optimizers/networks/layers/picture/convolution.hpp"
-#include "optimizers/networks/layers/text/attention.hpp"
-#include "optimizers/networks/stack/residual.hpp"
-#include "optimizers/networks/stack/tied_embedding.hpp"
 #include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
@@ -25,38 +24,52 @@ double numbers_of(std::size_t each, double examples) {
   return static_cast<double>(each) * examples;
 }
 
-double chain_scratch(const chain& layers, std::size_t inputs, double examples);
+double chain_scratch(const layer_kind::chain& layers, std::size_t inputs, double examples);
 
-double layer_scratch(const layer& one, std::size_t inputs, double examples) {
-  if (const auto* block = dynamic_cast<const residual*>(&one)) {
-    return chain_scratch(block->body(), inputs, examples);
+/// What one layer takes from the arena, where that is much.
+struct layer_scratch {
+  std::size_t inputs;
+  double examples;
+
+  double operator()(const layer_kind::residual& block) const {
+    return chain_scratch(block.body, inputs, examples);
   }
-  if (const auto* tied = dynamic_cast<const tied_embedding*>(&one)) {
-    const std::size_t hidden = tied->words().outputs().size();
-    return numbers_of(2 * hidden, examples) + chain_scratch(tied->body(), hidden, examples);
+  double operator()(const layer_kind::tied_embedding& tied) const {
+    const std::size_t hidden = tied.words.length * tied.words.width;
+    return numbers_of(2 * hidden, examples) + chain_scratch(tied.body, hidden, examples);
   }
-  if (dynamic_cast<const attention*>(&one) != nullptr) {
+  double operator()(const layer_kind::attention& /*heads*/) const {
     return numbers_of(4 * inputs, examples);
   }
-  if (dynamic_cast<const convolution*>(&one) != nullptr) {
+  double operator()(const layer_kind::convolution& /*filters*/) const {
     return numbers_of(inputs, examples);  // with padding
   }
-  return 0;
-}
+  template <layer_kind::one_of<
+      layer_kind::opaque, layer_kind::dense, layer_kind::dropout, layer_kind::relu,
+      layer_kind::gelu, layer_kind::silu, layer_kind::tanh, layer_kind::max_pooling,
+      layer_kind::mean_pooling, layer_kind::group_norm, layer_kind::batch_norm, layer_kind::planes,
+      layer_kind::embedding, layer_kind::hashing_embedder, layer_kind::linear, layer_kind::low_rank,
+      layer_kind::layer_norm, layer_kind::graph_attention, layer_kind::graph_pooling,
+      layer_kind::graph_vertices, layer_kind::action_table, layer_kind::chain>
+                Kind>
+  double operator()(const Kind& /*other*/) const {
+    return 0;
+  }
+};
 
 /// Two buffers of deltas, what the most demanding layer needs, and what is recomputed or unpacked.
-double chain_scratch(const chain& layers, std::size_t inputs, double examples) {
-  const auto& storage = layers.storage();
+double chain_scratch(const layer_kind::chain& layers, std::size_t inputs, double examples) {
+  const auto& storage = layers.storage;
   const auto section_max =
-      static_cast<std::size_t>(std::ceil(std::sqrt(static_cast<double>(layers.size()))));
+      static_cast<std::size_t>(std::ceil(std::sqrt(static_cast<double>(layers.parts.size()))));
   std::size_t widest = 0;
   std::size_t recomputed = 0;
   std::size_t section = 0;
   double most = 0;
-  for (std::size_t i = 0; i < layers.size(); ++i) {
-    const auto& one = layers.at(i);
+  for (std::size_t i = 0; i < layers.parts.size(); ++i) {
+    const auto& one = *layers.parts[i].source;
     const std::size_t outputs = one.outputs().size();
-    const bool last = i + 1 == layers.size();
+    const bool last = i + 1 == layers.parts.size();
     const bool ends_section = ++section == section_max || one.kept() > outputs;
     std::size_t restored = 0;
     if (storage.halves) {
@@ -65,7 +78,9 @@ double chain_scratch(const chain& layers, std::size_t inputs, double examples) {
       recomputed += one.kept() + (ends_section || one.in_place() ? 0 : outputs);
       restored = recomputed;
     }
-    most = std::max(most, numbers_of(restored, examples) + layer_scratch(one, inputs, examples));
+    const double own =
+        std::visit(layer_scratch{inputs, examples}, layers.parts[i].description.kind);
+    most = std::max(most, numbers_of(restored, examples) + own);
     if (ends_section) recomputed = section = 0;
     if (!last) widest = std::max(widest, outputs);
     inputs = outputs;
@@ -77,8 +92,9 @@ std::optional<std::pair<double, double>> network_activations(const model& of, do
   const auto* net = dynamic_cast<const network*>(&of);
   if (net == nullptr) return std::nullopt;
   const auto& layers = net->layers();
-  return std::pair(numbers_of(layers.kept() + layers.outputs().size(), examples),
-                   chain_scratch(layers, of.features(), examples));
+  return std::pair(
+      numbers_of(layers.kept() + layers.outputs().size(), examples),
+      chain_scratch(std::get<layer_kind::chain>(layers.describe().kind), of.features(), examples));
 }
 
 /// Whether the columns are pixel0, pixel1 and so on; or at least 8 × 8 and numbered, as x1 to x64
@@ -110,10 +126,8 @@ std::optional<std::string> misfit_of_table(const std::vector<std::string>& layer
     return inputs +
            ", and data.shape must be [HEIGHT, WIDTH] or [HEIGHT, WIDTH, CHANNELS] of as many";
   }
-  const bool needs_image = std::ranges::any_of(layers, [](const std::string& layer) {
-    return layer.starts_with("conv") || layer.find("pool") != layer.npos;
-  });
-  if (!needs_image || table.reader == reader_version::v1 || names_pixels(table.feature_names))
+  if (!takes_images(layers) || table.reader == reader_version::v1 ||
+      names_pixels(table.feature_names))
     return std::nullopt;
   return "its layers take images, and " + inputs +
          "; if these are pixels, give data.shape: [HEIGHT, WIDTH], and otherwise use dense layers";

@@ -1,20 +1,48 @@
 #include "optimizers/split/decoder_blocks.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <variant>
 
-#include "optimizers/networks/layers/text/attention.hpp"
-#include "optimizers/networks/stack/residual.hpp"
-#include "optimizers/networks/stack/tied_embedding.hpp"
+#include "optimizers/core/layers/layer_description.hpp"
 
 namespace starling::optimizers {
 namespace {
 
-bool begins_block(const layer& one) {
-  const auto* branch = dynamic_cast<const residual*>(&one);
-  for (std::size_t i = 0; branch != nullptr && i < branch->body().size(); ++i) {
-    if (dynamic_cast<const attention*>(&branch->body().at(i)) != nullptr) return true;
+/// What a layer means for the places at which a decoder is cut.
+enum class cut_role : std::uint8_t { embedding, attention, attention_branch, other_branch, none };
+
+cut_role cut_role_of(const layer_kind::chain::part& one);
+
+struct cut_roles {
+  cut_role operator()(const layer_kind::embedding& /*one*/) const { return cut_role::embedding; }
+  cut_role operator()(const layer_kind::attention& /*one*/) const { return cut_role::attention; }
+  cut_role operator()(const layer_kind::residual& branch) const {
+    return std::ranges::contains(branch.body.parts, cut_role::attention, cut_role_of)
+               ? cut_role::attention_branch
+               : cut_role::other_branch;
   }
-  return false;
+  template <layer_kind::one_of<
+      layer_kind::opaque, layer_kind::dense, layer_kind::dropout, layer_kind::relu,
+      layer_kind::gelu, layer_kind::silu, layer_kind::tanh, layer_kind::convolution,
+      layer_kind::max_pooling, layer_kind::mean_pooling, layer_kind::group_norm,
+      layer_kind::batch_norm, layer_kind::planes, layer_kind::hashing_embedder, layer_kind::linear,
+      layer_kind::low_rank, layer_kind::layer_norm, layer_kind::graph_attention,
+      layer_kind::graph_pooling, layer_kind::graph_vertices, layer_kind::action_table,
+      layer_kind::chain, layer_kind::tied_embedding>
+                Kind>
+  cut_role operator()(const Kind& /*other*/) const {
+    return cut_role::none;
+  }
+};
+
+cut_role cut_role_of(const layer_kind::chain::part& one) {
+  return std::visit(cut_roles{}, one.description.kind);
+}
+
+bool is_residual_branch(const layer_kind::chain::part& one) {
+  const auto role = cut_role_of(one);
+  return role == cut_role::attention_branch || role == cut_role::other_branch;
 }
 
 void require_to_cut(bool holds, const char* why) {
@@ -78,12 +106,12 @@ decoder_blocks::decoder_blocks(const std::shared_ptr<const model>& learned)
   require_to_cut(
       std::ranges::none_of(whole->layout(), &parameter_block::observed),
       "a split model cannot have batch normalisation, whose statistics need the whole batch");
-  const auto* tied = dynamic_cast<const tied_embedding*>(&whole->layers().at(0));
+  const auto all = std::get<layer_kind::chain>(whole->layers().describe().kind).parts;
+  const auto* tied = std::get_if<layer_kind::tied_embedding>(&all.front().description.kind);
   is_tied = tied != nullptr;
-  const layer& first = is_tied ? tied->words() : whole->layers().at(0);
-  const chain& body = is_tied ? tied->body() : whole->layers();
-  require_to_cut(dynamic_cast<const optimizers::embedding*>(&first) != nullptr &&
-                     (!is_tied || whole->layers().size() == 1),
+  const layer& first = is_tied ? *tied->words_source : *all.front().source;
+  const auto& body = is_tied ? tied->body.parts : all;
+  require_to_cut(is_tied ? all.size() == 1 : cut_role_of(all.front()) == cut_role::embedding,
                  other_model);
   embedding.add(first);
   length = first.outputs().width;
@@ -91,20 +119,20 @@ decoder_blocks::decoder_blocks(const std::shared_ptr<const model>& learned)
   vocabulary = whole->layers().outputs().channels;
 
   auto end = body.size();
-  while (end > 0 && dynamic_cast<const residual*>(&body.at(end - 1)) == nullptr) --end;
+  while (end > 0 && !is_residual_branch(body[end - 1])) --end;
   blocks.emplace_back(embedding.dimension());
   const auto next_offset = [this] { return blocks.back().offset() + blocks.back().dimension(); };
   bool has_attention = false;
   for (std::size_t i = is_tied ? 0 : 1; i < end; ++i) {
-    if (begins_block(body.at(i)) && std::exchange(has_attention, true))
+    if (cut_role_of(body[i]) == cut_role::attention_branch && std::exchange(has_attention, true))
       blocks.emplace_back(next_offset());
-    require_to_cut(body.at(i).outputs() == first.outputs(),
+    require_to_cut(body[i].source->outputs() == first.outputs(),
                    "the blocks of a split model must all have the embedding's width");
-    blocks.back().add(body.at(i));
+    blocks.back().add(*body[i].source);
   }
   require_to_cut(has_attention && end < body.size(), other_model);
   output = layer_run(next_offset());
-  for (auto i = end; i < body.size(); ++i) output.add(body.at(i));
+  for (auto i = end; i < body.size(); ++i) output.add(*body[i].source);
 }
 
 }  // namespace starling::optimizers

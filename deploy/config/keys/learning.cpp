@@ -4,7 +4,7 @@
 #include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
 #include "deploy/config/keys/table_column.hpp"
-#include "optimizers/core/models/zoo.hpp"
+#include "optimizers/core/models/layer_keywords.hpp"
 
 // The model, and the local optimizer that trains it.
 
@@ -74,7 +74,7 @@ void add_model(std::vector<key>& all) {
                          member, [](auto& m) -> decltype(&m.recompute) { return &m.recompute; }));
   all.push_back(held_key({"model.stack", set_by::anybody, hold::all_hosts, scope::training},
                          list(text(64, false), 0, 1'000),
-                         std::string("The layers, in order: ") + optimizers::layer_words +
+                         "The layers, in order: " + optimizers::layer_words() +
                              ". If UNITS is `auto`, it is the number of classes.",
                          member, [](auto& m) -> decltype(&m.stack) { return &m.stack; }));
   all.push_back(held_key({"model.embedder", set_by::file, hold::on_resume, scope::training},

@@ -31,6 +31,7 @@ struct layer_shape {
 std::string to_string(const layer_shape& s);
 
 class example_gradients;
+struct layer_description;
 
 /// One part of a network, made for inputs of one shape. It holds no state: parameters belong to the
 /// model's owner, and what a step leaves behind for its way back to the caller.
@@ -71,6 +72,8 @@ class layer {
 
   /// As a summary names it: "conv 32 3×3".
   [[nodiscard]] virtual std::string name() const = 0;
+  /// Its kind and sizes, for code that exports or rewrites a network. A user's layer is opaque.
+  [[nodiscard]] virtual layer_description describe() const;
   [[nodiscard]] virtual layer_shape outputs() const = 0;
   /// Its parameters; offsets count from its own first. None unless a layer has some.
   [[nodiscard]] virtual std::vector<parameter_block> layout() const { return {}; }
@@ -98,6 +101,12 @@ class layer {
   [[nodiscard]] virtual bool feeds_sink() const { return false; }
 
   [[nodiscard]] std::size_t dimension() const;
+};
+
+/// A layer of this library, which must have a kind of its own in layer_description.hpp.
+class builtin_layer : public layer {
+ public:
+  [[nodiscard]] layer_description describe() const override = 0;
 };
 
 /// How a chain holds what its way back needs.

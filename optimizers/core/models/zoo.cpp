@@ -42,18 +42,33 @@ text of_transformer() {
 
 }  // namespace
 
+std::vector<decoder_line> decoder_body(const decoder_shape& shape) {
+  using word = layer_keyword;
+  std::vector<decoder_line> all;
+  for (std::size_t i = 0; i < shape.layers; ++i) {
+    all.insert(all.end(),
+               {{word::residual}, {word::layer_norm}, {word::attention, shape.heads}, {word::end}});
+    all.insert(all.end(), {{word::residual},
+                           {word::layer_norm},
+                           {word::linear, shape.inner},
+                           {shape.activation},
+                           {word::linear, shape.width},
+                           {word::end}});
+  }
+  all.push_back({word::layer_norm});
+  return all;
+}
+
 text decoder_layers(const decoder_shape& shape) {
   const auto with = [](const char* what, std::size_t number) {
     return what + std::to_string(number);
   };
   text all{with("tied ", shape.width) + with(" positions ", shape.positions) +
            with(" vocabulary ", shape.vocabulary)};
-  for (std::size_t i = 0; i < shape.layers; ++i) {
-    all.insert(all.end(), {"residual", "layer_norm", with("attention ", shape.heads), "end",
-                           "residual", "layer_norm", with("linear ", shape.inner), shape.activation,
-                           with("linear ", shape.width), "end"});
+  for (const auto& [keyword, size] : decoder_body(shape)) {
+    all.push_back(to_string(keyword) + (size == 0 ? "" : with(" ", size)));
   }
-  all.insert(all.end(), {"layer_norm", "end"});
+  all.emplace_back("end");
   return all;
 }
 
@@ -94,12 +109,5 @@ activation_storage storage_of(const starling::model::options& options) {
       },
       options);
 }
-
-const char* const layer_words =
-    "conv FILTERS [SIDE] [stride N] [padding N] [groups N], dense UNITS, relu, max_pool [SIDE], "
-    "mean_pool, group_norm [GROUPS], batch_norm, dropout SHARE, residual, end; for texts: embed "
-    "WIDTH, tied WIDTH [positions N] [vocabulary N], attention HEADS, linear UNITS [lora RANK], "
-    "layer_norm, gelu, silu, embed_text WIDTH or onnx; for graphs: graph_attention UNITS [HEADS], "
-    "graph_pool, graph_vertices";
 
 }  // namespace starling::optimizers

@@ -1,18 +1,15 @@
 #include "optimizers/inference/decoding/decoder_steps.hpp"
 
+#include <algorithm>
 #include <utility>
+#include <variant>
 
-#include "optimizers/networks/layers/dropout.hpp"
+#include "optimizers/core/layers/layer_description.hpp"
 #include "optimizers/networks/layers/picture/batch_norm.hpp"
-#include "optimizers/networks/layers/picture/convolution.hpp"
 #include "optimizers/networks/layers/relu.hpp"
-#include "optimizers/networks/layers/text/attention.hpp"
 #include "optimizers/networks/layers/text/gelu.hpp"
 #include "optimizers/networks/layers/text/layer_norm.hpp"
-#include "optimizers/networks/layers/text/low_rank.hpp"
 #include "optimizers/networks/layers/text/silu.hpp"
-#include "optimizers/networks/stack/residual.hpp"
-#include "optimizers/networks/stack/tied_embedding.hpp"
 
 namespace starling::optimizers {
 
@@ -20,93 +17,98 @@ namespace {
 
 using step_list = std::vector<decoder_step::any>;
 
-decoder_step::embed embed_step(const embedding& table, std::size_t offset) {
-  const auto tokens = table.layout().front();
-  return {offset, tokens.shape[0], tokens.shape[1]};
-}
-
-/// None unless `one` is a `linear`, with or without an adapter, or a convolution that equals one.
-std::optional<decoder_step::affine> affine_step(const layer& one, std::size_t inputs,
+/// None unless the convolution equals a `linear`.
+std::optional<decoder_step::affine> affine_step(const layer_kind::convolution& one,
                                                 std::size_t offset) {
-  decoder_step::affine step{offset, inputs, one.outputs().channels};
-  if (const auto* adapted = dynamic_cast<const low_rank*>(&one)) {
-    step.rank = adapted->rank();
-    return step;
-  }
-  if (const auto* filters = dynamic_cast<const convolution*>(&one)) {
-    const auto& how = filters->details();
-    if (how.kernel == 1 && how.stride == 1 && how.groups == 1) return step;
-  }
-  if (dynamic_cast<const linear*>(&one) != nullptr) return step;
-  return std::nullopt;
+  if (one.kernel != 1 || one.stride != 1 || one.groups != 1) return std::nullopt;
+  return decoder_step::affine{offset, one.inputs.channels, one.filters};
 }
 
-/// The same layer for one position; null unless it is one of the listed kinds.
-template <class Kind, class... Others>
-std::shared_ptr<const layer> for_one_position(const layer& one) {
-  if (dynamic_cast<const Kind*>(&one) != nullptr) {
-    return std::make_shared<const Kind>(layer_shape{1, 1, one.outputs().channels});
-  }
-  if constexpr (sizeof...(Others) > 0) return for_one_position<Others...>(one);
-  return nullptr;
-}
+/// Appends the steps of a layer whose parameters begin at `offset`. Each call returns false for a
+/// layer that cannot be computed one position at a time.
+struct step_appender {
+  std::size_t offset;
+  step_list& steps;
 
-bool append_chain(const chain& layers, std::size_t inputs, std::size_t offset, step_list& steps);
+  [[nodiscard]] bool add_all(const layer_kind::chain& all) const {
+    return std::ranges::all_of(all.parts, [this](const layer_kind::chain::part& one) {
+      return std::visit(step_appender{offset + one.offset, steps}, one.description.kind);
+    });
+  }
+  [[nodiscard]] bool add(decoder_step::any step) const {
+    steps.push_back(std::move(step));
+    return true;
+  }
+  /// The same layer for one position.
+  template <class Layer>
+  [[nodiscard]] bool add_pointwise(const layer_shape& inputs) const {
+    return add(decoder_step::pointwise{
+        offset, std::make_shared<const Layer>(layer_shape{1, 1, inputs.channels})});
+  }
 
-bool append_residual(const residual& block, std::size_t inputs, std::size_t offset,
-                     step_list& steps) {
-  steps.emplace_back(decoder_step::begin_residual{});
-  if (!append_chain(block.body(), inputs, offset, steps)) return false;
-  decoder_step::end_residual end;
-  if (block.shortcut() != nullptr) {
-    end.shortcut = affine_step(*block.shortcut(), inputs, offset + block.body().dimension());
-    if (!end.shortcut) return false;
+  bool operator()(const layer_kind::residual& block) const {
+    decoder_step::end_residual end;
+    if (block.shortcut) {
+      end.shortcut = affine_step(*block.shortcut, offset + block.shortcut_offset);
+      if (!end.shortcut) return false;
+    }
+    return add(decoder_step::begin_residual{}) && add_all(block.body) && add(end);
   }
-  steps.emplace_back(end);
-  return true;
-}
-
-bool append_layer(const layer& one, std::size_t inputs, std::size_t offset, step_list& steps) {
-  if (const auto* block = dynamic_cast<const residual*>(&one)) {
-    return append_residual(*block, inputs, offset, steps);
+  bool operator()(const layer_kind::tied_embedding& tied) const {
+    const decoder_step::embed table{offset, tied.words.tokens, tied.words.width};
+    return add(table) && step_appender{offset + tied.body_offset, steps}.add_all(tied.body) &&
+           add(decoder_step::unembed{table});
   }
-  if (const auto* tied = dynamic_cast<const tied_embedding*>(&one)) {
-    const auto table = embed_step(tied->words(), offset);
-    steps.emplace_back(table);
-    const std::size_t body = offset + tied->words().dimension();
-    if (!append_chain(tied->body(), table.width, body, steps)) return false;
-    steps.emplace_back(decoder_step::unembed{table});
-  } else if (const auto* table = dynamic_cast<const embedding*>(&one)) {
-    steps.emplace_back(embed_step(*table, offset));
-  } else if (const auto* heads = dynamic_cast<const attention*>(&one)) {
-    steps.emplace_back(decoder_step::affine{offset, inputs, 3 * inputs});
-    steps.emplace_back(decoder_step::attend{heads->heads(), inputs});
-    steps.emplace_back(decoder_step::affine{offset + (inputs + 1) * 3 * inputs, inputs, inputs});
-  } else if (const auto product = affine_step(one, inputs, offset)) {
-    steps.emplace_back(*product);
-  } else if (auto narrow = for_one_position<layer_norm, gelu, silu, relu, batch_norm>(one)) {
-    steps.emplace_back(decoder_step::pointwise{offset, std::move(narrow)});
-  } else {
-    return dynamic_cast<const dropout*>(&one) != nullptr;  // which only acts in training
+  bool operator()(const layer_kind::embedding& one) const {
+    return add(decoder_step::embed{offset, one.tokens, one.width});
   }
-  return true;
-}
-
-bool append_chain(const chain& layers, std::size_t inputs, std::size_t offset, step_list& steps) {
-  for (std::size_t i = 0; i < layers.size(); ++i) {
-    const layer& one = layers.at(i);
-    if (!append_layer(one, inputs, offset, steps)) return false;
-    inputs = one.outputs().channels;
-    offset += one.dimension();
+  bool operator()(const layer_kind::attention& one) const {
+    const std::size_t width = one.inputs.channels;
+    return add(decoder_step::affine{offset, width, 3 * width}) &&
+           add(decoder_step::attend{one.heads, width}) &&
+           add(decoder_step::affine{offset + (width + 1) * 3 * width, width, width});
   }
-  return true;
-}
+  bool operator()(const layer_kind::linear& one) const {
+    return add(decoder_step::affine{offset, one.inputs.channels, one.units});
+  }
+  bool operator()(const layer_kind::low_rank& one) const {
+    decoder_step::affine step{offset, one.wide.inputs.channels, one.wide.units};
+    step.rank = one.rank;
+    return add(step);
+  }
+  bool operator()(const layer_kind::convolution& one) const {
+    const auto step = affine_step(one, offset);
+    return step && add(*step);
+  }
+  bool operator()(const layer_kind::layer_norm& one) const {
+    return add_pointwise<layer_norm>(one.inputs);
+  }
+  bool operator()(const layer_kind::batch_norm& one) const {
+    return add_pointwise<batch_norm>(one.inputs);
+  }
+  bool operator()(const layer_kind::gelu& one) const { return add_pointwise<gelu>(one.inputs); }
+  bool operator()(const layer_kind::silu& one) const { return add_pointwise<silu>(one.inputs); }
+  bool operator()(const layer_kind::relu& one) const { return add_pointwise<relu>(one.inputs); }
+  /// It only acts in training.
+  bool operator()(const layer_kind::dropout& /*one*/) const { return true; }
+  template <layer_kind::one_of<
+      layer_kind::opaque, layer_kind::dense, layer_kind::tanh, layer_kind::max_pooling,
+      layer_kind::mean_pooling, layer_kind::group_norm, layer_kind::planes,
+      layer_kind::hashing_embedder, layer_kind::graph_attention, layer_kind::graph_pooling,
+      layer_kind::graph_vertices, layer_kind::action_table, layer_kind::chain>
+                Kind>
+  bool operator()(const Kind& /*other*/) const {
+    return false;
+  }
+};
 
 }  // namespace
 
 std::optional<std::vector<decoder_step::any>> decoder_steps(const network& decoder) {
+  if (!decoder.reads_text()) return std::nullopt;
+  const auto all = std::get<layer_kind::chain>(decoder.layers().describe().kind);
   step_list steps;
-  if (!decoder.reads_text() || !append_chain(decoder.layers(), 1, 0, steps)) return std::nullopt;
+  if (!step_appender{0, steps}.add_all(all)) return std::nullopt;
   return steps;
 }
 

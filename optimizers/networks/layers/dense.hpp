@@ -7,11 +7,12 @@ namespace starling::optimizers {
 /// Each output is a product of all inputs.
 ///
 /// Parameters: the weight, outputs × inputs, then the bias.
-class dense final : public layer {
+class dense final : public builtin_layer {
  public:
   dense(std::size_t units, layer_shape inputs);
 
   [[nodiscard]] std::string name() const override { return "dense " + std::to_string(units_); }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return {1, 1, units_}; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   [[nodiscard]] double flops() const override {

@@ -8,12 +8,13 @@ namespace starling::optimizers {
 /// as much; else nothing happens.
 ///
 /// Paper: Srivastava et al., "Dropout", JMLR 2014.
-class dropout final : public layer {
+class dropout final : public builtin_layer {
  public:
   /// `share`: of the numbers that are left out, in [0, 1).
   dropout(double share, layer_shape inputs) : share_(share), shape_(inputs) {}
 
   [[nodiscard]] std::string name() const override;
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
   [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;

@@ -63,8 +63,8 @@ messages::result<decoder_shape, std::string> parse_gpt2_config(std::string_view 
   if (out.width % out.heads != 0)
     throw bad_settings("config.json: n_embd must be a multiple of n_head");
   const auto& activation = setting(config, "activation_function");
-  if (activation == "relu") out.activation = "relu";
-  if (activation == "silu" || activation == "swish") out.activation = "silu";
+  if (activation == "relu") out.activation = layer_keyword::relu;
+  if (activation == "silu" || activation == "swish") out.activation = layer_keyword::silu;
   return out;
 } catch (const bad_settings& why) {
   return messages::failure{std::string(why.what())};
@@ -82,7 +82,8 @@ std::string gpt2_config_json(const decoder_shape& shape, std::optional<std::uint
       {"n_positions", shape.positions},
       {"n_inner", shape.inner},
       {"vocab_size", shape.vocabulary},
-      {"activation_function", shape.activation == "gelu" ? "gelu_new" : shape.activation},
+      {"activation_function",
+       shape.activation == layer_keyword::gelu ? "gelu_new" : to_string(shape.activation)},
       {"layer_norm_epsilon", 1e-5},
       {"tie_word_embeddings", true},
       {"bos_token_id", end},
@@ -93,9 +94,9 @@ std::string gpt2_config_json(const decoder_shape& shape, std::optional<std::uint
 std::string to_string(const decoder_shape& shape) {
   using std::to_string;
   return to_string(shape.layers) + " layers of width " + to_string(shape.width) + " with " +
-         to_string(shape.heads) + " heads and " + to_string(shape.inner) + ' ' + shape.activation +
-         " units, " + to_string(shape.positions) + " positions and " + to_string(shape.vocabulary) +
-         " tokens";
+         to_string(shape.heads) + " heads and " + to_string(shape.inner) + ' ' +
+         optimizers::to_string(shape.activation) + " units, " + to_string(shape.positions) +
+         " positions and " + to_string(shape.vocabulary) + " tokens";
 }
 
 }  // namespace starling::optimizers

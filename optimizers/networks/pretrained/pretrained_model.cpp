@@ -7,6 +7,7 @@
 
 #include "optimizers/core/model_files/safetensors_header.hpp"
 #include "optimizers/core/model_files/sharded_model.hpp"
+#include "optimizers/core/models/layer_keywords.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/networks/pretrained/gpt2_weights.hpp"
@@ -52,9 +53,8 @@ messages::result<starling::model::options, std::string> resolve_pretrained(
   }
   auto stack = read_stack(given->folder);
   if (!stack) return failure{stack.error()};
-  for (auto& line : *stack) {
-    if (given->lora == 0 || !line.starts_with("linear ")) continue;
-    line = line.substr(0, line.find(" lora")) + " lora " + std::to_string(given->lora);
+  if (given->lora > 0) {
+    for (auto& line : *stack) line = with_lora(line, given->lora);
   }
   return starling::model::options(
       starling::model::network{*std::move(stack), given->recompute, given->precision});

@@ -10,12 +10,13 @@
 namespace starling::optimizers {
 
 /// Layers one after the other, as one layer.
-class chain final : public layer {
+class chain final : public builtin_layer {
  public:
   /// At least one, each made for the outputs of the one before it.
   explicit chain(std::vector<std::unique_ptr<const layer>> parts, activation_storage storage = {});
 
   [[nodiscard]] std::string name() const override { return "chain"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return parts_.back().what->outputs(); }
   /// Blocks are named by their layer's place: "2.weight".
   [[nodiscard]] std::vector<parameter_block> layout() const override;

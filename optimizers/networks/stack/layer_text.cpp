@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "optimizers/core/models/layer_keywords.hpp"
 #include "optimizers/networks/layers/dense.hpp"
 #include "optimizers/networks/layers/dropout.hpp"
 #include "optimizers/networks/layers/graph/graph_attention.hpp"
@@ -117,17 +118,36 @@ std::unique_ptr<const layer> make_convolution(words& line, const layer_shape& in
   return std::make_unique<convolution>(o, in);
 }
 
-std::unique_ptr<const layer> make_for_graphs(const std::string& kind, words& line,
-                                             const layer_shape& in) {
-  if (in.channels != 1 || in.height < 2 || in.width <= in.height) {
-    throw misfit("it wants a graph, n rows of n edges and some features, not " + to_string(in));
-  }
-  if (kind == "graph_pool") return std::make_unique<graph_pooling>(in);
-  if (kind == "graph_vertices") return std::make_unique<graph_vertices>(in);
+layer_shape as_graph(const layer_shape& in) {
+  if (in.channels == 1 && in.height >= 2 && in.width > in.height) return in;
+  throw misfit("it wants a graph, n rows of n edges and some features, not " + to_string(in));
+}
+
+std::unique_ptr<const layer> make_graph_attention(words& line, const layer_shape& in) {
   const graph_attention::options o{line.number("the number of units", 1, std::nullopt),
                                    line.number("the number of heads", 1, 1)};
   want_equal(o.units, "units", o.heads, "heads");
   return std::make_unique<graph_attention>(o, in);
+}
+
+std::unique_ptr<const layer> make_max_pooling(words& line, const layer_shape& in) {
+  const auto side = line.number("its side", 1, 2);
+  if (side > in.height || side > in.width) throw misfit("it is wider than " + to_string(in));
+  return std::make_unique<max_pooling>(side, in);
+}
+
+std::unique_ptr<const layer> make_group_norm(words& line, const layer_shape& in) {
+  const auto groups = line.number("the number of groups", 1, 8);
+  want_equal(in.channels, "channels", groups, "groups");
+  return std::make_unique<group_norm>(groups, in);
+}
+
+std::unique_ptr<const layer> make_attention(words& line, const layer_shape& in) {
+  const auto heads = line.number("the number of heads", 1, std::nullopt);
+  want_equal(in.channels, "channels", heads, "heads");
+  constexpr std::size_t places_max = 4096;
+  if (in.pixels() > places_max) throw misfit("it takes at most 4096 places");
+  return std::make_unique<attention>(heads, in);
 }
 
 class reader {
@@ -141,19 +161,12 @@ class reader {
     const auto shape = [&] { return all.empty() ? inputs : all.back()->outputs(); };
     while (at_ < text_.size()) {
       words line(text_[at_]);
-      const auto kind = line.next();
-      if (kind == "end") {
-        if (depth == 0) throw misfit("there is nothing that it could end");
-        line.finish();
-        return all;
-      }
-      if (kind == "residual") {
-        all.push_back(join(line, shape(), depth));
-      } else if (kind == "tied") {
-        all.push_back(tie(line, shape(), depth));
-      } else {
-        all.push_back(make(kind, line, shape()));
-      }
+      const auto keyword = keyword_of(line.next());
+      if (!keyword) throw misfit("is not a layer");
+      auto made = make(*keyword, line, shape(), depth);
+      line.finish();
+      if (!made) return all;
+      all.push_back(std::move(made));
       check(*all.back());
       ++at_;
     }
@@ -225,32 +238,55 @@ class reader {
     return std::make_unique<residual>(std::make_unique<chain>(std::move(body)), inputs);
   }
 
-  std::unique_ptr<const layer> make(const std::string& kind, words& line, const layer_shape& in) {
-    std::unique_ptr<const layer> made;
-    if (kind == "conv") {
-      made = make_convolution(line, in);
-    } else if (kind == "graph_attention" || kind == "graph_pool" || kind == "graph_vertices") {
-      made = make_for_graphs(kind, line, in);
-    } else if (kind == "embed_text") {
-      made = make_embedder(line.next(), in);
-    } else if (kind == "dense") {
-      made = std::make_unique<dense>(units(line), in);
-    } else if (kind == "dropout") {
-      made = std::make_unique<dropout>(line.share(), in);
-    } else if (kind == "max_pool") {
-      const auto side = line.number("its side", 1, 2);
-      if (side > in.height || side > in.width) throw misfit("it is wider than " + to_string(in));
-      made = std::make_unique<max_pooling>(side, in);
-    } else if (kind == "group_norm") {
-      const auto groups = line.number("the number of groups", 1, 8);
-      want_equal(in.channels, "channels", groups, "groups");
-      made = std::make_unique<group_norm>(groups, in);
-    } else {
-      made = make_plain(kind, in);
-      if (!made) made = make_for_text(kind, line, in);
+  /// Null for the `end` of a block.
+  std::unique_ptr<const layer> make(layer_keyword keyword, words& line, const layer_shape& in,
+                                    std::size_t depth) {
+    switch (keyword) {
+      case layer_keyword::conv:
+        return make_convolution(line, in);
+      case layer_keyword::dense:
+        return std::make_unique<dense>(units(line), in);
+      case layer_keyword::relu:
+        return std::make_unique<relu>(in);
+      case layer_keyword::max_pool:
+        return make_max_pooling(line, in);
+      case layer_keyword::mean_pool:
+        return std::make_unique<mean_pooling>(in);
+      case layer_keyword::group_norm:
+        return make_group_norm(line, in);
+      case layer_keyword::batch_norm:
+        return std::make_unique<batch_norm>(in);
+      case layer_keyword::dropout:
+        return std::make_unique<dropout>(line.share(), in);
+      case layer_keyword::residual:
+        return join(line, in, depth);
+      case layer_keyword::embed:
+        return make_embedding(line, in);
+      case layer_keyword::tied:
+        return tie(line, in, depth);
+      case layer_keyword::attention:
+        return make_attention(line, in);
+      case layer_keyword::linear:
+        return make_linear(line, in);
+      case layer_keyword::layer_norm:
+        return std::make_unique<layer_norm>(in);
+      case layer_keyword::gelu:
+        return std::make_unique<gelu>(in);
+      case layer_keyword::silu:
+        return std::make_unique<silu>(in);
+      case layer_keyword::embed_text:
+        return make_embedder(line.next(), in);
+      case layer_keyword::graph_attention:
+        return make_graph_attention(line, as_graph(in));
+      case layer_keyword::graph_pool:
+        return std::make_unique<graph_pooling>(as_graph(in));
+      case layer_keyword::graph_vertices:
+        return std::make_unique<graph_vertices>(as_graph(in));
+      case layer_keyword::end:
+        break;
     }
-    line.finish();
-    return made;
+    if (depth == 0) throw misfit("there is nothing that it could end");
+    return nullptr;
   }
 
   [[nodiscard]] std::unique_ptr<const layer> make_embedder(const std::string& how,
@@ -268,37 +304,18 @@ class reader {
     }
   }
 
-  /// Those of which there is nothing to say; else null.
-  static std::unique_ptr<const layer> make_plain(const std::string& kind, const layer_shape& in) {
-    if (kind == "relu") return std::make_unique<relu>(in);
-    if (kind == "gelu") return std::make_unique<gelu>(in);
-    if (kind == "silu") return std::make_unique<silu>(in);
-    if (kind == "mean_pool") return std::make_unique<mean_pooling>(in);
-    if (kind == "layer_norm") return std::make_unique<layer_norm>(in);
-    if (kind == "batch_norm") return std::make_unique<batch_norm>(in);
-    return nullptr;
+  std::unique_ptr<const layer> make_linear(words& line, const layer_shape& in) const {
+    const auto wide = units(line);
+    const auto word = line.next();
+    if (word.empty()) return std::make_unique<linear>(wide, in);
+    if (word != "lora") throw misfit("'" + word + "' is not expected");
+    return std::make_unique<low_rank>(wide, line.number("the rank", 1, std::nullopt), in);
   }
 
-  std::unique_ptr<const layer> make_for_text(const std::string& kind, words& line,
-                                             const layer_shape& in) const {
-    if (kind == "linear") {
-      const auto wide = units(line);
-      const auto word = line.next();
-      if (word.empty()) return std::make_unique<linear>(wide, in);
-      if (word != "lora") throw misfit("'" + word + "' is not expected");
-      return std::make_unique<low_rank>(wide, line.number("the rank", 1, std::nullopt), in);
-    }
-    if (kind == "embed") {
-      const auto width = line.number("the width", 1, std::nullopt);
-      want_text(in);
-      return std::make_unique<embedding>(embedding::options{width, outputs_}, in);
-    }
-    if (kind != "attention") throw misfit("is not a layer");
-    const auto heads = line.number("the number of heads", 1, std::nullopt);
-    want_equal(in.channels, "channels", heads, "heads");
-    constexpr std::size_t places_max = 4096;
-    if (in.pixels() > places_max) throw misfit("it takes at most 4096 places");
-    return std::make_unique<attention>(heads, in);
+  std::unique_ptr<const layer> make_embedding(words& line, const layer_shape& in) const {
+    const auto width = line.number("the width", 1, std::nullopt);
+    want_text(in);
+    return std::make_unique<embedding>(embedding::options{width, outputs_}, in);
   }
 
   std::size_t units(words& line) const {
@@ -329,9 +346,10 @@ messages::result<layers, std::string> read_layers(std::span<const std::string> t
   try {
     auto all = from.read(inputs, 0);
     if (!all.empty()) return all;
-    return messages::failure{"there is no layer (accepted: " + std::string(layer_words) + ")"};
+    return messages::failure{"there is no layer (accepted: " + layer_words() + ")"};
   } catch (const misfit& why) {
-    return messages::failure{from.place() + ": " + why.what() + " (accepted: " + layer_words + ")"};
+    return messages::failure{from.place() + ": " + why.what() + " (accepted: " + layer_words() +
+                             ")"};
   }
 }
 

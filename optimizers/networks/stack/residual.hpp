@@ -10,16 +10,14 @@ namespace starling::optimizers {
 /// inputs pass a 1×1 convolution with the body's stride.
 ///
 /// Paper: He et al., "Deep residual learning for image recognition", CVPR 2016.
-class residual final : public layer {
+class residual final : public builtin_layer {
  public:
   /// `body`: made for `inputs`; it makes their height and width, or what a stride leaves of them.
   residual(std::unique_ptr<const chain> body, layer_shape inputs);
 
   [[nodiscard]] std::string name() const override;
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return body_->outputs(); }
-  [[nodiscard]] const chain& body() const { return *body_; }
-  /// What the inputs pass where shapes differ; its parameters follow the body's. Else null.
-  [[nodiscard]] const layer* shortcut() const { return shortcut_.get(); }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   [[nodiscard]] std::size_t kept() const override;
   [[nodiscard]] bool keeps_numbers() const override { return body_->keeps_numbers(); }

@@ -12,13 +12,14 @@ namespace starling::optimizers {
 ///
 /// Parameters: the embedding's, then the chain's.
 /// Paper: Press and Wolf, "Using the output embedding to improve language models", EACL 2017.
-class tied_embedding final : public layer {
+class tied_embedding final : public builtin_layer {
  public:
   /// `body`: made for the embedding's outputs; it keeps their shape.
   tied_embedding(const embedding::options& o, layer_shape inputs,
                  std::unique_ptr<const chain> body);
 
   [[nodiscard]] std::string name() const override { return "tied " + std::to_string(width_); }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return {1, length_, tokens_}; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   [[nodiscard]] std::size_t kept() const override { return 2 * length_ * width_ + body_->kept(); }
@@ -28,9 +29,6 @@ class tied_embedding final : public layer {
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
-
-  [[nodiscard]] const chain& body() const { return *body_; }
-  [[nodiscard]] const embedding& words() const { return words_; }
 
  private:
   /// What the embedding and the chain see of a step.

@@ -2,9 +2,19 @@
 
 #include <algorithm>
 
+#include "optimizers/core/layers/layer_description.hpp"
 #include "optimizers/networks/kernels/curves.hpp"
 
 namespace starling::optimizers {
+
+layer_description tanh_layer::describe() const {
+  return {layer_kind::tanh{shape_}};
+}
+
+layer_description action_table::describe() const {
+  return {layer_kind::action_table{
+      .tables = extent_.tables, .states = extent_.states, .actions = extent_.actions}};
+}
 
 void tanh_layer::forward(const step& s) const {
   kernels::tanh_forward(s.inputs, s.examples * shape_.size(), s.outputs);

@@ -4,11 +4,12 @@
 
 namespace starling::optimizers {
 
-class tanh_layer final : public layer {
+class tanh_layer final : public builtin_layer {
  public:
   explicit tanh_layer(layer_shape inputs) : shape_(inputs) {}
 
   [[nodiscard]] std::string name() const override { return "tanh"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
   [[nodiscard]] bool in_place() const override { return true; }
   [[nodiscard]] bool wants_outputs() const override { return true; }
@@ -23,7 +24,7 @@ class tanh_layer final : public layer {
 /// layer.
 ///
 /// Parameters: tables × states × actions, all 0 at the start.
-class action_table final : public layer {
+class action_table final : public builtin_layer {
  public:
   struct sizes {
     std::size_t tables = 1;
@@ -32,8 +33,8 @@ class action_table final : public layer {
   };
   explicit action_table(const sizes& extent) : extent_(extent) {}
 
-  [[nodiscard]] const sizes& extent() const { return extent_; }
   [[nodiscard]] std::string name() const override { return "action table"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return {1, 1, extent_.actions}; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   void initialise(std::span<float> parameters, messages::random_source& random) const override;

@@ -167,3 +167,13 @@ TEST_CASE("a tiny decoder learns a thousand tokens by heart") {
   }
   CHECK(loss < 0.1);
 }
+
+TEST_CASE("a table that is no graph is not told that graph_pool takes images") {
+  auto table = pictures({}, 3);
+  table.feature_names = {"age", "height", "weight"};
+  const auto why = [&](const char* first) {
+    return make_model(starling::model::network{{first, "dense auto"}}, table).error();
+  };
+  CHECK(why("mean_pool").find("its layers take images") != std::string::npos);
+  CHECK(why("graph_pool").find("layer 1, 'graph_pool': it wants a graph") != std::string::npos);
+}

@@ -11,7 +11,7 @@ namespace starling::optimizers {
 /// Parameters: W, features × units; then a, b and the bias, `units` each.
 /// Cost:       O(n² heads + edges · units + n · features · units).
 /// Paper:      Veličković et al., "Graph Attention Networks", ICLR 2018.
-class graph_attention final : public layer {
+class graph_attention final : public builtin_layer {
  public:
   struct options {
     std::size_t units = 1;
@@ -21,6 +21,7 @@ class graph_attention final : public layer {
       : o_(o), n_(inputs.height), features_(inputs.width - inputs.height) {}
 
   [[nodiscard]] std::string name() const override;
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return {n_, n_ + o_.units, 1}; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   /// Wx of each vertex.

@@ -10,11 +10,12 @@ namespace starling::optimizers {
 /// zeros fill smaller graphs up.
 ///
 /// Shape: n × (n + features) in, `features` out.
-class graph_pooling final : public layer {
+class graph_pooling final : public builtin_layer {
  public:
   explicit graph_pooling(layer_shape inputs) : n_(inputs.height), row_(inputs.width) {}
 
   [[nodiscard]] std::string name() const override { return "graph_pool"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return {1, 1, row_ - n_}; }
   [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override {

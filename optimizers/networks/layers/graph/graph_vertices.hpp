@@ -10,12 +10,13 @@ namespace starling::optimizers {
 /// one score per vertex, so a classifier whose classes are the vertices learns to rank them.
 ///
 /// Shape: n × (n + features) in; n · features out, vertex after vertex.
-class graph_vertices final : public layer {
+class graph_vertices final : public builtin_layer {
  public:
   explicit graph_vertices(layer_shape inputs)
       : n_(inputs.height), features_(inputs.width - inputs.height) {}
 
   [[nodiscard]] std::string name() const override { return "graph_vertices"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return {1, 1, n_ * features_}; }
   [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override {

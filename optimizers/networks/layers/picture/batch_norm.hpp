@@ -13,11 +13,12 @@ namespace starling::optimizers {
 ///
 /// Parameters: the scale, the shift, then the mean and variance that were seen, which are observed.
 /// Paper: Ioffe and Szegedy, "Batch normalization", ICML 2015.
-class batch_norm final : public layer {
+class batch_norm final : public builtin_layer {
  public:
   explicit batch_norm(layer_shape inputs) : shape_(inputs) {}
 
   [[nodiscard]] std::string name() const override { return "batch_norm"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   [[nodiscard]] std::size_t kept() const override { return 2 * shape_.channels; }

@@ -9,7 +9,7 @@ namespace starling::optimizers {
 /// Each output pixel is a product of the pixels around its place with the same weights.
 ///
 /// Parameters: the weight, kernel × kernel × input channels of a group × filters, then the bias.
-class convolution final : public layer {
+class convolution final : public builtin_layer {
  public:
   struct options {
     std::size_t filters = 1;
@@ -26,6 +26,7 @@ class convolution final : public layer {
   convolution(options o, layer_shape inputs);
 
   [[nodiscard]] std::string name() const override;
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override;
   [[nodiscard]] const options& details() const { return options_; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;

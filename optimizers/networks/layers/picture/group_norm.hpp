@@ -10,7 +10,7 @@ namespace starling::optimizers {
 ///
 /// Parameters: the scale, then the shift.
 /// Paper: Wu and He, "Group normalization", ECCV 2018.
-class group_norm final : public layer {
+class group_norm final : public builtin_layer {
  public:
   /// `groups` divides the channels.
   group_norm(std::size_t groups, layer_shape inputs) : groups_(groups), shape_(inputs) {}
@@ -18,8 +18,8 @@ class group_norm final : public layer {
   [[nodiscard]] std::string name() const override {
     return "group_norm " + std::to_string(groups_);
   }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
-  [[nodiscard]] std::size_t groups() const { return groups_; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   [[nodiscard]] std::size_t kept() const override { return 2 * shape_.channels; }
   void initialise(std::span<float> parameters, messages::random_source& random) const override;

@@ -6,11 +6,12 @@ namespace starling::optimizers {
 
 /// Pictures whose file has one channel after the other, as PyTorch saves them: the channels of a
 /// pixel come together. Only the first layer may be one.
-class planes final : public layer {
+class planes final : public builtin_layer {
  public:
   explicit planes(layer_shape outputs) : shape_(outputs) {}
 
   [[nodiscard]] std::string name() const override { return "planes"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
   [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override {

@@ -7,16 +7,16 @@ namespace starling::optimizers {
 
 /// The largest of each square of pixels, channel by channel; what does not fill a square is left
 /// out.
-class max_pooling final : public layer {
+class max_pooling final : public builtin_layer {
  public:
   /// `side`: of the squares, in pixels.
   max_pooling(std::size_t side, layer_shape inputs) : side_(side), inputs_(inputs) {}
 
   [[nodiscard]] std::string name() const override;
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override {
     return {inputs_.height / side_, inputs_.width / side_, inputs_.channels};
   }
-  [[nodiscard]] std::size_t side() const { return side_; }
   [[nodiscard]] bool wants_outputs() const override { return true; }
   [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;
@@ -30,11 +30,12 @@ class max_pooling final : public layer {
 };
 
 /// The mean of each channel over all pixels.
-class mean_pooling final : public layer {
+class mean_pooling final : public builtin_layer {
  public:
   explicit mean_pooling(layer_shape inputs) : inputs_(inputs) {}
 
   [[nodiscard]] std::string name() const override { return "mean_pool"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return {1, 1, inputs_.channels}; }
   [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;

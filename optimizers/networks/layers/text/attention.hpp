@@ -12,14 +12,14 @@ namespace starling::optimizers {
 ///             the outputs.
 /// Memory:     per example and head, places² numbers are kept.
 /// Paper: Vaswani et al., "Attention is all you need", NeurIPS 2017; causal.
-class attention final : public layer {
+class attention final : public builtin_layer {
  public:
   /// `heads` divides the channels.
   attention(std::size_t heads, layer_shape inputs) : heads_(heads), shape_(inputs) {}
 
   [[nodiscard]] std::string name() const override { return "attention " + std::to_string(heads_); }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
-  [[nodiscard]] std::size_t heads() const { return heads_; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   [[nodiscard]] std::size_t kept() const override;
   [[nodiscard]] double flops() const override;

@@ -7,7 +7,7 @@ namespace starling::optimizers {
 /// Each token, a whole number, becomes numbers that are learned, and so does its place in the text.
 ///
 /// Parameters: tokens × width, then places × width.
-class embedding final : public layer {
+class embedding final : public builtin_layer {
  public:
   struct options {
     std::size_t width = 0;
@@ -20,6 +20,7 @@ class embedding final : public layer {
       : o_(o), length_(inputs.width), places_(o.places == 0 ? inputs.width : o.places) {}
 
   [[nodiscard]] std::string name() const override { return "embed " + std::to_string(o_.width); }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return {1, length_, o_.width}; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   void initialise(std::span<float> parameters, messages::random_source& random) const override;

@@ -6,11 +6,12 @@
 namespace starling::optimizers {
 
 /// x Φ(x): a ReLU without a bend (Hendrycks and Gimpel 2016).
-class gelu final : public layer {
+class gelu final : public builtin_layer {
  public:
   explicit gelu(layer_shape inputs) : shape_(inputs) {}
 
   [[nodiscard]] std::string name() const override { return "gelu"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
   [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override {

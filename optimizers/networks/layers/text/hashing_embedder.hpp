@@ -10,11 +10,12 @@ namespace starling::optimizers {
 ///
 /// Shape: bytes in, of which all in ASCII but letters and digits part words; `width` numbers out.
 /// Paper: Weinberger et al., "Feature hashing for large scale multitask learning", ICML 2009.
-class hashing_embedder final : public layer {
+class hashing_embedder final : public builtin_layer {
  public:
   hashing_embedder(std::size_t width, layer_shape inputs) : width_(width), length_(inputs.size()) {}
 
   [[nodiscard]] std::string name() const override { return "embed_text " + std::to_string(width_); }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return {1, 1, width_}; }
   [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;

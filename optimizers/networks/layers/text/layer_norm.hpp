@@ -9,11 +9,12 @@ namespace starling::optimizers {
 ///
 /// Parameters: the scale, then the shift.
 /// Paper: Ba, Kiros and Hinton, "Layer normalization", 2016.
-class layer_norm final : public layer {
+class layer_norm final : public builtin_layer {
  public:
   explicit layer_norm(layer_shape inputs) : shape_(inputs) {}
 
   [[nodiscard]] std::string name() const override { return "layer_norm"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   [[nodiscard]] std::size_t kept() const override { return 2 * shape_.pixels(); }

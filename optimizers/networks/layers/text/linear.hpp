@@ -7,11 +7,12 @@ namespace starling::optimizers {
 /// At each place, numbers of all its channels, with the same weights everywhere.
 ///
 /// Parameters: the weight, input channels × units, then the bias.
-class linear final : public layer {
+class linear final : public builtin_layer {
  public:
   linear(std::size_t units, layer_shape inputs) : units_(units), inputs_(inputs) {}
 
   [[nodiscard]] std::string name() const override { return "linear " + std::to_string(units_); }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override {
     return {inputs_.height, inputs_.width, units_};
   }

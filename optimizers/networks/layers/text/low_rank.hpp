@@ -9,7 +9,7 @@ namespace starling::optimizers {
 ///
 /// Parameters: those of `linear`, then `lora_a` (channels × rank) and `lora_b` (rank × units).
 /// Paper: Hu et al., "LoRA: Low-rank adaptation of large language models", ICLR 2022.
-class low_rank final : public layer {
+class low_rank final : public builtin_layer {
  public:
   low_rank(std::size_t units, std::size_t rank, layer_shape inputs)
       : wide_(units, inputs), units_(units), rank_(rank), inputs_(inputs) {}
@@ -17,6 +17,7 @@ class low_rank final : public layer {
   [[nodiscard]] std::string name() const override {
     return wide_.name() + " lora " + std::to_string(rank_);
   }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return wide_.outputs(); }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   [[nodiscard]] double flops() const override;
@@ -24,9 +25,6 @@ class low_rank final : public layer {
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
-
-  [[nodiscard]] const linear& wide() const { return wide_; }
-  [[nodiscard]] std::size_t rank() const { return rank_; }
 
  private:
   /// A, behind the parameters of `linear`; B follows it.

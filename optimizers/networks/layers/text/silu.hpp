@@ -6,11 +6,12 @@
 namespace starling::optimizers {
 
 /// x / (1 + exp(-x)), another ReLU without a bend (Elfwing, Uchibe and Doya 2017).
-class silu final : public layer {
+class silu final : public builtin_layer {
  public:
   explicit silu(layer_shape inputs) : shape_(inputs) {}
 
   [[nodiscard]] std::string name() const override { return "silu"; }
+  [[nodiscard]] layer_description describe() const override;
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
   [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override {

@@ -9,7 +9,7 @@ using namespace starling::optimizers;
 TEST_CASE("a config without sizes is gpt-medium, and a written one is read back") {
   CHECK(decoder_layers(parse_gpt2_config(R"({"model_type": "gpt2", "n_inner": null})").value()) ==
         layers_of(starling::model::gpt_medium{}));
-  const decoder_shape shape{3, 20, 5, 7, 11, 400, "silu"};
+  const decoder_shape shape{3, 20, 5, 7, 11, 400, layer_keyword::silu};
   CHECK(parse_gpt2_config(gpt2_config_json(shape, 399)).value() == shape);
 }
 

@@ -10,7 +10,7 @@ using namespace starling::optimizers;
 
 namespace {
 
-const decoder_shape small_shape{1, 8, 2, 6, 12, 300, "relu"};
+const decoder_shape small_shape{1, 8, 2, 6, 12, 300, layer_keyword::relu};
 
 std::optional<gpt2_layout> layout_with(std::size_t line, const std::string& instead) {
   auto layers = decoder_layers(small_shape);
