@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "actors/core/compatibility/features.hpp"
+#include "optimizers/core/models/layer_keywords.hpp"
 
 namespace starling::actors::features {
 
@@ -42,8 +43,7 @@ bool fits_table_to_rows(facts f) {
 bool has_batch_norm(facts f) {
   const auto* network = std::get_if<model::network>(&f.options.model);
   if (network == nullptr || !f.learns || f.own.learned || f.own.make_learned) return false;
-  return std::ranges::any_of(network->stack,
-                             [](const std::string& layer) { return layer.contains("batch_norm"); });
+  return optimizers::has_layer(network->stack, optimizers::layer_keyword::batch_norm);
 }
 
 bool sets_privacy_keys(facts f) {
