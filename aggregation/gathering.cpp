@@ -7,9 +7,6 @@
 #include <numeric>
 #include <utility>
 
-#include "aggregation/kernels/squared_distances.hpp"
-#include "aggregation/kernels/weighted_mean.hpp"
-
 namespace starling::aggregation {
 
 namespace {
@@ -105,32 +102,32 @@ gathering::gathering(std::span<const messages::contribution> contributions,
     : all_(contributions),
       context_(&context),
       asked_(context.counted),
-      byzantine_(context.byzantine) {
+      byzantine_(context.byzantine),
+      matrix_(all_.empty() ? 0 : all_.front().parameters.size(), threads()) {
   if (asked_ != nullptr) asked_->shares.clear();
   sift();
 }
 
 void gathering::sift() {
   finite_.reserve(all_.size());
-  rows_.stored.reserve(all_.size());
-  if (!all_.empty()) rows_.size = all_.front().parameters.size();
+  matrix_.reserve(all_.size());
   const auto wide = [](const messages::tensor& t) {
     return t.precision() == messages::precision::float64;
   };
   has_doubles_ = !all_.empty() && wide(all_.front().parameters);
   for (std::size_t i = 0; i < all_.size(); ++i) {
     const auto& values = all_[i].parameters;
-    one_shape_ = one_shape_ && values.size() == rows_.size && wide(values) == has_doubles_;
+    one_shape_ = one_shape_ && values.size() == dimension() && wide(values) == has_doubles_;
     if (values.all_finite()) {
       finite_.push_back(i);
-      rows_.stored.push_back(wide(values) ? nullptr : values.values().data());
+      matrix_.append(values);
     } else {
       judgements_.push_back({all_[i].sender, messages::refusal::non_finite, 0, 0});
       if (byzantine_ > 0) --byzantine_;
     }
   }
   const std::size_t origin = context_->origin.size();
-  one_shape_ = one_shape_ && (origin == 0 || origin == rows_.size);
+  one_shape_ = one_shape_ && (origin == 0 || origin == dimension());
 }
 
 const kernels::workers& gathering::threads() const {
@@ -165,30 +162,22 @@ std::vector<double> gathering::weights() const {
 }
 
 messages::tensor gathering::row(std::size_t i) const {
-  if (mixing_.empty()) return all_[finite_[i]].parameters;
+  if (!matrix_.is_mixed()) return all_[finite_[i]].parameters;
   std::vector<double> chosen(size());
   chosen[i] = 1;
   return mean(chosen);
 }
 
+row_matrix gathering::matrix_of(std::vector<messages::tensor> others) const {
+  return {std::move(others), threads()};
+}
+
 kernels::rows gathering::rows(std::span<const std::size_t> chosen) const {
-  kernels::rows some;
-  some.size = rows_.size;
-  if (mixing_.empty()) {
-    for (const std::size_t i : chosen) some.stored.push_back(rows_.stored[i]);
-    return some;
-  }
-  some.stored = rows_.stored;
-  const std::size_t n = rows_.stored.size();
-  for (const std::size_t i : chosen) {
-    const auto from = rows_.mixing.begin() + static_cast<std::ptrdiff_t>(i * n);
-    some.mixing.insert(some.mixing.end(), from, from + static_cast<std::ptrdiff_t>(n));
-  }
-  return some;
+  return matrix_.select(chosen).floats();
 }
 
 const std::vector<double>& gathering::squared_distances() {
-  if (distances_.empty()) distances_ = kernels::squared_distances(rows_, threads());
+  if (distances_.empty()) distances_ = matrix_.squared_distances();
   return distances_;
 }
 
@@ -198,35 +187,15 @@ const std::vector<double>& gathering::squared_norms() {
 }
 
 std::vector<double> gathering::squared_distances_to(const messages::tensor& point) const {
-  return kernels::squared_distances_to(rows_, point.values(), threads());
+  return matrix_.squared_distances_to(point);
 }
 
 messages::tensor gathering::mean(std::span<const double> weights) const {
-  auto out = messages::tensor::uninitialised(dimension());
-  const double total = std::accumulate(weights.begin(), weights.end(), 0.0);
-  const auto mixed = mixing_.empty() ? std::vector<double>() : on_stored(weights);
-  kernels::weighted_mean(rows_.stored, mixing_.empty() ? weights : std::span(mixed), total,
-                         out.mutate(), threads());
-  return out;
+  return matrix_.mean(weights);
 }
 
 gathering::centre gathering::mean_with_distances(std::span<const double> weights) const {
-  centre out{messages::tensor::uninitialised(dimension()), {}};
-  const double total = std::accumulate(weights.begin(), weights.end(), 0.0);
-  out.squared_distances = kernels::weighted_mean_with_distances(rows_, on_stored(weights), total,
-                                                                out.point.mutate(), threads());
-  return out;
-}
-
-/// How much of each stored row a weighted sum of the rows holds.
-std::vector<double> gathering::on_stored(std::span<const double> weights) const {
-  if (mixing_.empty()) return {weights.begin(), weights.end()};
-  const std::size_t n = rows_.stored.size();
-  std::vector<double> sums(n);
-  for (std::size_t i = 0; i < weights.size(); ++i) {
-    for (std::size_t j = 0; j < n; ++j) sums[j] += weights[i] * mixing_[i * n + j];
-  }
-  return sums;
+  return matrix_.mean_with_distances(weights);
 }
 
 void gathering::mix(std::span<const double> coefficients,
@@ -235,11 +204,6 @@ void gathering::mix(std::span<const double> coefficients,
   const std::size_t m = coefficients.size() / before;
   if (!distances_.empty()) distances_ = mixed_distances(coefficients, before, distances_);
   norms_.clear();
-  std::vector<double> mixing;
-  for (std::size_t i = 0; i < m; ++i) {
-    const auto row = on_stored(coefficients.subspan(i * before, before));
-    mixing.insert(mixing.end(), row.begin(), row.end());
-  }
   std::vector<std::vector<std::size_t>> fresh(m);
   for (std::size_t i = 0; i < m; ++i) {
     for (const std::size_t row : owners[i]) {
@@ -248,36 +212,15 @@ void gathering::mix(std::span<const double> coefficients,
     }
   }
   owners_ = std::move(fresh);
-  set_mixing(std::move(mixing));
+  matrix_.mix(coefficients);
 }
 
 void gathering::shrink(std::span<const double> factors) {
-  const std::size_t m = size();
-  const std::size_t before = rows_.stored.size();
-  const bool add = !origin().empty() && !origin_stored_;
-  const std::size_t n = before + (add ? 1 : 0);
-  std::vector<double> mixing(m * n);
-  for (std::size_t i = 0; i < m; ++i) {
-    for (std::size_t j = 0; j < before; ++j) {
-      const double now = mixing_.empty() ? (i == j ? 1.0 : 0.0) : mixing_[i * before + j];
-      mixing[i * n + j] = factors[i] * now;
-    }
-    if (!origin().empty()) mixing[i * n + n - 1] += 1 - factors[i];
-  }
-  if (add) rows_.stored.push_back(origin().values().data());
-  origin_stored_ = origin_stored_ || add;
+  matrix_.shrink(factors, origin());
   distances_.clear();  // from the rows again: those shrunk most would lose their digits otherwise
   if (!norms_.empty()) {
-    for (std::size_t i = 0; i < m; ++i) norms_[i] *= factors[i] * factors[i];
+    for (std::size_t i = 0; i < size(); ++i) norms_[i] *= factors[i] * factors[i];
   }
-  set_mixing(std::move(mixing));
-}
-
-void gathering::set_mixing(std::vector<double> mixing) {
-  mixing_ = std::move(mixing);
-  rows_.mixing.assign(mixing_.size(), 0);
-  std::transform(mixing_.begin(), mixing_.end(), rows_.mixing.begin(),
-                 [](double x) { return static_cast<float>(x); });
 }
 
 void gathering::judge(std::size_t row, messages::refusal why, double measured, double limit) {
@@ -303,7 +246,7 @@ void gathering::weigh(std::span<const double> weights) {
 
 void gathering::count(std::span<const double> shares) {
   if (asked_ == nullptr) return;
-  const std::vector<double> stored = on_stored(shares);  // behind the last proposal: the origin
+  const std::vector<double> stored = matrix_.on_stored(shares);
   std::vector<double>& out = asked_->shares;
   out.assign(all_.size(), 0);
   for (std::size_t i = 0; i < finite_.size(); ++i) out[finite_[i]] = stored[i];

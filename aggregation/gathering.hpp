@@ -8,6 +8,7 @@
 
 #include "aggregation/kernels/rows.hpp"
 #include "aggregation/kernels/workers.hpp"
+#include "aggregation/row_matrix.hpp"
 #include "messages/vocabulary/contribution.hpp"
 
 namespace starling::aggregation {
@@ -47,14 +48,18 @@ class gathering {
  public:
   gathering(std::span<const messages::contribution> contributions, const round_context& context);
 
-  [[nodiscard]] std::size_t size() const { return rows_.count(); }  ///< m.
-  [[nodiscard]] std::size_t dimension() const { return rows_.size; }
+  [[nodiscard]] std::size_t size() const { return matrix_.size(); }  ///< m.
+  [[nodiscard]] std::size_t dimension() const { return matrix_.dimension(); }
   /// The first so many of `rows().stored` are proposals; behind them may be the origin.
   [[nodiscard]] std::size_t proposals() const { return finite_.size(); }
   /// f, less what was set aside for not being finite.
   [[nodiscard]] std::size_t byzantine() const { return byzantine_; }
   [[nodiscard]] bool changes_marked() const { return context_->changes_marked; }
   [[nodiscard]] bool revised() const { return context_->revised; }
+  /// Whether a rule that ranks values ranks only those with a change mark.
+  [[nodiscard]] bool ranks_marked_changes() const {
+    return changes_marked() && revised() && byzantine_ > 0;
+  }
   [[nodiscard]] std::uint64_t seed() const { return context_->seed; }
   /// At how many coordinates to look who counts; 0 where nobody asks.
   [[nodiscard]] std::size_t sampled() const { return asked_ != nullptr ? asked_->sampled : 0; }
@@ -79,8 +84,12 @@ class gathering {
 
   /// Row i as a tensor: shares the proposal's storage where nothing was mixed.
   [[nodiscard]] messages::tensor row(std::size_t i) const;
-  /// For kernels that read all rows.
-  [[nodiscard]] const kernels::rows& rows() const { return rows_; }
+  /// The rows, with the arithmetic that rules do on them.
+  [[nodiscard]] const row_matrix& matrix() const { return matrix_; }
+  /// The same arithmetic on other rows, such as a rule's own state.
+  [[nodiscard]] row_matrix matrix_of(std::vector<messages::tensor> others) const;
+  /// The rows' floats, for a custom rule with a kernel of its own.
+  [[nodiscard]] const kernels::rows& rows() const { return matrix_.floats(); }
   /// Some of the rows, in the order given.
   [[nodiscard]] kernels::rows rows(std::span<const std::size_t> chosen) const;
   /// D[i m + j] = |row i - row j|².
@@ -92,10 +101,7 @@ class gathering {
   [[nodiscard]] std::vector<double> squared_distances_to(const messages::tensor& point) const;
   /// Σ weights[i] · row i / Σ weights[i]; weights ≥ 0, one of them positive.
   [[nodiscard]] messages::tensor mean(std::span<const double> weights) const;
-  struct centre {
-    messages::tensor point;
-    std::vector<double> squared_distances{};  ///< |row i - point|².
-  };
+  using centre = row_matrix::centre;
   /// Both in one pass over memory.
   [[nodiscard]] centre mean_with_distances(std::span<const double> weights) const;
 
@@ -127,8 +133,6 @@ class gathering {
 
  private:
   void sift();
-  [[nodiscard]] std::vector<double> on_stored(std::span<const double> weights) const;
-  void set_mixing(std::vector<double> mixing);
 
   std::span<const messages::contribution> all_;
   const round_context* context_;
@@ -138,9 +142,7 @@ class gathering {
   bool has_doubles_ = false;
   std::vector<std::size_t> finite_;               // the contributions that were not set aside
   std::vector<std::vector<std::size_t>> owners_;  // empty: row i is finite_[i]
-  kernels::rows rows_;          // stored: the finite proposals, then the origin once rows shrink
-  std::vector<double> mixing_;  // as rows_.mixing, in double; empty: nothing mixed
-  bool origin_stored_ = false;
+  row_matrix matrix_;                             // stores the finite proposals
   std::vector<double> distances_;  // m × m, or empty
   std::vector<double> norms_;      // m, or empty
   std::vector<messages::judgement> judgements_;

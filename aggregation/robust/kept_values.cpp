@@ -1,7 +1,6 @@
 #include "aggregation/robust/kept_values.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <numeric>
 #include <vector>
 
@@ -11,105 +10,23 @@ namespace starling::aggregation {
 
 namespace {
 
-struct value {
-  float is;
-  std::size_t row;  ///< As a position among those looked at.
-};
-
-/// Ranks [first, last) of the values of one coordinate.
-struct kept_ranks {
-  std::size_t first;
-  std::size_t last;
-};
-
-/// The values of some rows, one coordinate after the other.
-class coordinate_reader {
- public:
-  coordinate_reader(const kernels::rows& all, std::size_t proposals)
-      : all_(all), proposals_(proposals), stored_(all.stored.size()), values_(all.count()) {}
-
-  /// Ascending; none where all proposals agree.
-  std::span<const value> at(std::size_t coordinate) {
-    for (std::size_t j = 0; j < stored_.size(); ++j) stored_[j] = all_.stored[j][coordinate];
-    const auto proposed = std::span(stored_).first(proposals_);
-    if (std::ranges::all_of(proposed, [&](float x) { return x == proposed.front(); })) return {};
-    for (std::size_t i = 0; i < values_.size(); ++i) values_[i] = {mixed(i), i};
-    std::ranges::sort(values_, {}, &value::is);
-    return values_;
-  }
-
- private:
-  [[nodiscard]] float mixed(std::size_t row) const {
-    if (all_.mixing.empty()) return stored_[row];
-    const auto coefficients = std::span(all_.mixing).subspan(row * stored_.size(), stored_.size());
-    return static_cast<float>(
-        std::inner_product(coefficients.begin(), coefficients.end(), stored_.begin(), 0.0));
-  }
-
-  const kernels::rows& all_;
-  std::size_t proposals_;
-  std::vector<float> stored_;
-  std::vector<value> values_;
-};
-
-/// How far the values that are kept are from the origin, in the mean.
-double moved(std::span<const value> sorted, kept_ranks kept, float origin) {
-  double sum = 0;
-  for (std::size_t i = kept.first; i < kept.last; ++i) {
-    sum += std::abs(double{sorted[i].is} - double{origin});
-  }
-  return sum / static_cast<double>(kept.last - kept.first);
-}
-
-/// Adds to `sums` each row's part of the mean of the values that are kept; `whole`: what the
-/// coordinate is worth.
-void add_parts(std::span<const value> sorted, kept_ranks kept, double whole,
-               std::vector<double>& sums) {
-  const auto all = static_cast<double>(kept.last - kept.first) / whole;
-  for (std::size_t begin = 0; begin < sorted.size();) {
-    std::size_t end = begin + 1;
-    while (end < sorted.size() && sorted[end].is == sorted[begin].is) ++end;
-    const std::size_t from = std::max(begin, kept.first);
-    const std::size_t to = std::min(end, kept.last);
-    const double each =
-        from < to ? static_cast<double>(to - from) / static_cast<double>(end - begin) / all : 0;
-    for (; begin < end; ++begin) sums[sorted[begin].row] += each;
-  }
-}
-
-/// The ranks of the `keep` values nearest to the centre; of two that are equally near the smaller.
-kept_ranks nearest(std::span<const value> sorted, kernels::centre_ranks centre, std::size_t keep) {
-  double twice = 0;
-  for (std::size_t i = centre.first; i < centre.last; ++i) twice += 2 * double{sorted[i].is};
-  twice /= static_cast<double>(centre.last - centre.first);
-  std::size_t first = 0;
-  while (first + keep < sorted.size() &&
-         twice > double{sorted[first].is} + double{sorted[first + keep].is}) {
-    ++first;
-  }
-  return {first, first + keep};
-}
-
-/// `ranks_of` says of the ascending values which are kept.
-template <class Ranks>
-void count_kept(gathering& heard, const kernels::rows& looked_at,
-                std::span<const std::size_t> picked, const Ranks& ranks_of) {
+/// One coordinate from each of `heard.sampled()` equal stretches.
+std::vector<std::size_t> sampled_coordinates(const gathering& heard) {
   const std::size_t d = heard.dimension();
   const std::size_t count = std::min(heard.sampled(), d);
-  if (count == 0) return;
+  if (count == 0) return {};
   messages::random_source random(messages::substream(heard.seed(), "kept values"));
-  coordinate_reader values(looked_at, std::min(heard.proposals(), looked_at.stored.size()));
-  std::vector<double> sums(looked_at.count());
-  const auto origin = heard.origin().values();
+  std::vector<std::size_t> chosen(count);
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t begin = i * d / count;
-    const std::size_t at = begin + random.below((i + 1) * d / count - begin);
-    const auto sorted = values.at(at);
-    if (sorted.empty()) continue;
-    const kept_ranks kept = ranks_of(sorted);
-    const double distance = moved(sorted, kept, origin.empty() ? 0.0F : origin[at]);
-    if (distance > 0) add_parts(sorted, kept, distance, sums);
+    chosen[i] = begin + random.below((i + 1) * d / count - begin);
   }
+  return chosen;
+}
+
+/// `sums` are of the rows `picked`, or of all rows if none is.
+void count_influence(gathering& heard, std::span<const std::size_t> picked,
+                     const std::vector<double>& sums) {
   const double total = std::accumulate(sums.begin(), sums.end(), 0.0);
   std::vector<double> shares(heard.size());
   for (std::size_t i = 0; i < sums.size(); ++i) {
@@ -122,21 +39,26 @@ void count_kept(gathering& heard, const kernels::rows& looked_at,
 }  // namespace
 
 void count_ranks(gathering& heard, std::size_t first, std::size_t last) {
-  count_kept(heard, heard.rows(), {}, [&](std::span<const value>) {
-    return kept_ranks{first, last};
-  });
+  const auto chosen = sampled_coordinates(heard);
+  if (chosen.empty()) return;
+  count_influence(
+      heard, {},
+      heard.matrix().influence_on_ranks(chosen, heard.origin(), {.first = first, .last = last}));
 }
 
-void count_nearest(gathering& heard, std::span<const std::size_t> picked,
-                   kernels::centre_ranks centre, std::size_t keep) {
-  if (heard.sampled() == 0) return;
-  count_kept(heard, heard.rows(picked), picked,
-             [&](std::span<const value> sorted) { return nearest(sorted, centre, keep); });
+void count_nearest(gathering& heard, std::span<const std::size_t> picked, rank_range centre,
+                   std::size_t keep) {
+  const auto chosen = sampled_coordinates(heard);
+  if (chosen.empty()) return;
+  const row_matrix rows = heard.matrix().select(picked);
+  count_influence(heard, picked, rows.influence_on_nearest(chosen, heard.origin(), centre, keep));
 }
 
-void count_nearest(gathering& heard, kernels::centre_ranks centre, std::size_t keep) {
-  count_kept(heard, heard.rows(), {},
-             [&](std::span<const value> sorted) { return nearest(sorted, centre, keep); });
+void count_nearest(gathering& heard, rank_range centre, std::size_t keep) {
+  const auto chosen = sampled_coordinates(heard);
+  if (chosen.empty()) return;
+  count_influence(heard, {},
+                  heard.matrix().influence_on_nearest(chosen, heard.origin(), centre, keep));
 }
 
 }  // namespace starling::aggregation

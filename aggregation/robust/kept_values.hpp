@@ -4,7 +4,6 @@
 #include <span>
 
 #include "aggregation/gathering.hpp"
-#include "aggregation/kernels/nearest_mean.hpp"
 
 namespace starling::aggregation {
 
@@ -22,9 +21,9 @@ namespace starling::aggregation {
 void count_ranks(gathering& heard, std::size_t first, std::size_t last);
 
 /// Where of the rows `picked` those `keep` values are kept that are nearest to the centre.
-void count_nearest(gathering& heard, std::span<const std::size_t> picked,
-                   kernels::centre_ranks centre, std::size_t keep);
+void count_nearest(gathering& heard, std::span<const std::size_t> picked, rank_range centre,
+                   std::size_t keep);
 /// The same of all rows.
-void count_nearest(gathering& heard, kernels::centre_ranks centre, std::size_t keep);
+void count_nearest(gathering& heard, rank_range centre, std::size_t keep);
 
 }  // namespace starling::aggregation

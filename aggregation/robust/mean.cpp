@@ -1,7 +1,7 @@
 #include "aggregation/robust/mean.hpp"
-#include "messages/types/change_mark.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 namespace starling::aggregation {
@@ -12,21 +12,8 @@ messages::result<messages::combination, rule_error> mean::decide(gathering& hear
     return messages::failure{rule_error::too_few_contributions};
   }
   auto out = heard.averaged(weights);
-  if (!heard.changes_marked()) return out;
-  std::vector<messages::tensor> rows(heard.size());
-  for (std::size_t i = 0; i < rows.size(); ++i) rows[i] = heard.row(i);
-  const auto values = out.parameters.mutate();
-  for (std::size_t k = 0; k < values.size(); ++k) {
-    double sum = 0;
-    double weight = 0;
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-      const float value = rows[i].values()[k];
-      if (!messages::has_change_mark(value)) continue;
-      sum += weights[i] * static_cast<double>(value);
-      weight += weights[i];
-    }
-    values[k] = messages::with_change_mark(
-        weight > 0 ? static_cast<float>(sum / weight) : values[k], weight > 0);
+  if (heard.changes_marked()) {
+    out.parameters = heard.matrix().marked_mean(weights, std::move(out.parameters));
   }
   return out;
 }

@@ -1,7 +1,7 @@
 # The rules of the house, held as tests.
 set(check ${CMAKE_CURRENT_SOURCE_DIR}/check.py)
 foreach(rule includes directions cores owners sizes names finished readmes commands
-    modules program_layers snippets)
+    modules program_layers primitives snippets)
   add_test(NAME "architecture: ${rule}" COMMAND ${check} ${PROJECT_SOURCE_DIR} ${rule})
   set_tests_properties("architecture: ${rule}" PROPERTIES TIMEOUT 120)
 endforeach()

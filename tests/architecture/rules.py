@@ -55,6 +55,10 @@ FILE_READERS = {
     "optimizers/onnx/format/external_data": "ONNX keeps large tensors in other files",
     "actors/core/topology/": "an edge list is a file",
 }
+# Aggregation rules compute with row_matrix, so that they do not depend on where the floats are.
+FLOATS_OR_KERNELS = re.compile(
+    r"\bkernels(::|/)|\bhwy\b"
+    r"|(\.|->)(values|doubles|bytes|mutate|mutate_doubles|floats|rows|threads)\(")
 # What one file may do that its kind may not: (path, what) -> why.
 EXCEPTIONS = {
     ("messages/types/tensor.cpp", "#include <mutex>"): "all threads share the hashes of a storage",
@@ -66,6 +70,10 @@ EXCEPTIONS = {
     ("actors/core/plan/round_gate.hpp", "#include <mutex>"):
         "what all threads hold while it changes",
     ("aggregation/catalogue/rules.cpp", "#include <mutex>"): "all threads share the rules by name",
+    **{(f"aggregation/robust/{path}.cpp", f"{state}.{access}()"): "a checkpoint holds its bytes"
+       for path, state in (("distance_based/centered_clipping", "carried_"),
+                           ("trust/foolsgold", "known.sum"))
+       for access in ("bytes", "mutate().data")},
     ("messages/compression/own_codec.cpp", "#include <mutex>"): "all threads share them by name",
     ("actors/exchange/buckets/survivor_log.hpp", "#include <mutex>"):
         "the nodes of a host share the log",
@@ -171,6 +179,16 @@ def program_layers(tree):
             for layer in re.findall(r'#include "optimizers/programs/(\w+)/', tree[path]):
                 if layer not in allowed:
                     yield f"{path}: must not include optimizers/programs/{layer}"
+
+
+def primitives(tree):
+    """An aggregation rule neither reads a tensor's floats nor calls a kernel."""
+    for path, text in tree.items():
+        if is_code(path) and path.startswith("aggregation/robust/"):
+            for line, code in numbered(text):
+                reaches = FLOATS_OR_KERNELS.search(code.partition("//")[0])
+                if reaches and not is_exception(path, code):
+                    yield f"{path}:{line}: a rule computes with row_matrix: `{code.strip()}`"
 
 
 def snippets(tree):
@@ -304,4 +322,4 @@ def commands(tree):
 
 RULES = {rule.__name__: rule for rule in
          (includes, directions, cores, owners, sizes, names, finished, readmes, commands,
-          modules, program_layers, snippets)}
+          modules, program_layers, primitives, snippets)}

@@ -29,6 +29,13 @@ CASES = [
     ("program_layers",
      {"actors/program/part/a.cpp": '#include "optimizers/programs/compiler/a.hpp"'},
      {"actors/program/part/a.cpp": '#include "optimizers/programs/analysis/a.hpp"'}),
+    *(("primitives", {"aggregation/robust/a.cpp": bare}, {"aggregation/robust/a.cpp": right})
+      for bare, right in (
+        ('#include "aggregation/kernels/rows.hpp"', '#include "aggregation/gathering.hpp"'),
+        ("kernels::rank_mean(all, 0, 1, out, alone);", "heard.matrix().rank_mean(kept);"),
+        ("heard.row(0).values()[0];", "heard.row(0);  // not .values()"),
+        ("out.mutate()[0] = 1;", "out = heard.mean(weights);"),
+        ("heard.rows().stored;", "heard.matrix().select(picked);"))),
     ("snippets", {"docs/reference/programs/a.md": "```cpp\nf(1, 2);\n```", "tests/a.cpp": "f(1);"},
      {"docs/reference/programs/a.md": "```cpp\nf(1, 2);\n```", "tests/a.cpp": "{ f(1,\n 2); }"}),
     ("cores", {"actors/core/round/round.cpp": "#include <caf/send.hpp>"},

@@ -2,18 +2,17 @@
 
 #include <utility>
 
-#include "aggregation/kernels/rank_mean.hpp"
-#include "aggregation/robust/coordinate_wise/marked_ranks.hpp"
 #include "aggregation/robust/kept_values.hpp"
 
 namespace starling::aggregation {
 
 messages::result<messages::combination, rule_error> median::decide(gathering& heard) {
   const std::size_t n = heard.size();
-  auto out = messages::tensor::uninitialised(heard.dimension());
-  kernels::rank_mean(heard.rows(), (n - 1) / 2, n / 2 + 1, out.mutate(), heard.threads());
-  rank_marked_changes(heard, out.mutate(), [](std::size_t count) { return (count - 1) / 2; });
-  count_ranks(heard, (n - 1) / 2, n / 2 + 1);
+  const std::size_t f = heard.byzantine();
+  const rank_range middle = median_ranks(n);
+  auto out = heard.matrix().rank_mean(middle);
+  if (heard.ranks_marked_changes()) out = heard.matrix().marked_rank_mean(f, n, std::move(out));
+  count_ranks(heard, middle.first, middle.last);
   return heard.combined(std::move(out));
 }
 

@@ -2,20 +2,16 @@
 
 #include <utility>
 
-#include "aggregation/kernels/rank_mean.hpp"
-#include "aggregation/robust/coordinate_wise/marked_ranks.hpp"
 #include "aggregation/robust/kept_values.hpp"
 
 namespace starling::aggregation {
 
 messages::result<messages::combination, rule_error> trimmed_mean::decide(gathering& heard) {
   const std::size_t n = heard.size();
-  auto out = messages::tensor::uninitialised(heard.dimension());
-  kernels::rank_mean(heard.rows(), heard.byzantine(), n - heard.byzantine(), out.mutate(),
-                     heard.threads());
-  rank_marked_changes(heard, out.mutate(),
-                      [&](std::size_t /*count*/) { return heard.byzantine(); });
-  count_ranks(heard, heard.byzantine(), n - heard.byzantine());
+  const std::size_t f = heard.byzantine();
+  auto out = heard.matrix().rank_mean({.first = f, .last = n - f});
+  if (heard.ranks_marked_changes()) out = heard.matrix().marked_rank_mean(f, f, std::move(out));
+  count_ranks(heard, f, n - f);
   return heard.combined(std::move(out));
 }
 

@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "aggregation/kernels/nearest_mean.hpp"
 #include "aggregation/robust/kept_values.hpp"
 
 namespace starling::aggregation {
@@ -78,10 +77,8 @@ messages::result<messages::combination, rule_error> bulyan::decide(gathering& he
   }
   for (const candidate& c : left) heard.judge(c.row, messages::refusal::outvoted, c.score, limit);
   std::sort(picked.begin(), picked.end());
-  auto out = messages::tensor::uninitialised(heard.dimension());
-  kernels::nearest_mean(heard.rows(picked), kernels::median_ranks(picked.size()), n - 4 * f,
-                        out.mutate(), heard.threads());
-  count_nearest(heard, picked, kernels::median_ranks(picked.size()), n - 4 * f);
+  auto out = heard.matrix().select(picked).nearest_mean(median_ranks(picked.size()), n - 4 * f);
+  count_nearest(heard, picked, median_ranks(picked.size()), n - 4 * f);
   return heard.combined(std::move(out), picked);
 }
 

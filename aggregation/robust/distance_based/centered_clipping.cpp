@@ -4,32 +4,16 @@
 #include <array>
 #include <cmath>
 #include <cstring>
-#include <limits>
 #include <numeric>
 #include <span>
 #include <utility>
 #include <vector>
-
-#include "aggregation/kernels/weighted_mean.hpp"
 
 namespace starling::aggregation {
 
 namespace {
 
 using messages::tensor;
-
-/// a + sign · b, kept finite; in the storage of `a` unless others share it.
-tensor shifted(const gathering& heard, tensor a, float sign, const tensor& b) {
-  constexpr float most = std::numeric_limits<float>::max();
-  const std::span<float> to = a.mutate();
-  const std::span<const float> by = b.values();
-  kernels::each_chunk(heard.threads(), to.size(), [&](std::size_t begin, std::size_t columns) {
-    for (std::size_t k = begin; k < begin + columns; ++k) {
-      to[k] = std::clamp(to[k] + sign * by[k], -most, most);
-    }
-  });
-  return a;
-}
 
 /// The lower median of the values that have any weight; a minority cannot raise it.
 double median_of_weighted(const std::vector<double>& values, const std::vector<double>& weights) {
@@ -39,17 +23,6 @@ double median_of_weighted(const std::vector<double>& values, const std::vector<d
   }
   std::ranges::sort(counted);
   return counted.at((counted.size() - 1) / 2);
-}
-
-/// v + share · (mean - v), in the storage of the mean; an empty v is zero.
-tensor towards(const gathering& heard, const tensor& v, tensor mean, double share) {
-  const std::span<float> out = mean.mutate();
-  const std::array<const float*, 2> rows{out.data(), v.values().data()};
-  const std::array<double, 2> weights{share, 1 - share};
-  const std::size_t count = v.empty() ? 1 : 2;
-  kernels::weighted_mean(std::span(rows).first(count), std::span(weights).first(count), 1, out,
-                         heard.threads());
-  return mean;
 }
 
 }  // namespace
@@ -82,7 +55,7 @@ messages::result<messages::combination, rule_error> centered_clipping::decide(ga
   if (v.size() != heard.dimension()) {
     v = heard.origin();
   } else if (!heard.origin().empty()) {
-    v = shifted(heard, std::move(v), 1, heard.origin());
+    v = heard.matrix_of({heard.origin()}).add_changes(std::move(v), std::array{1.0});
   }
   std::vector<double> away;
   std::vector<double> clipped(due.size());
@@ -97,7 +70,7 @@ messages::result<messages::combination, rule_error> centered_clipping::decide(ga
       clipped[i] = away[i] > radius ? due[i] * (radius / away[i]) : due[i];
     }
     const double share = std::accumulate(clipped.begin(), clipped.end(), 0.0) / total;
-    v = towards(heard, v, heard.mean(clipped), share);
+    v = heard.matrix().blend(heard.mean(clipped), share, v, 1 - share);
     for (std::size_t i = 0; i < due.size(); ++i) {
       counted[i] = (1 - share) * counted[i] + clipped[i] / total;
     }
@@ -107,7 +80,9 @@ messages::result<messages::combination, rule_error> centered_clipping::decide(ga
   }
   heard.weigh(clipped);
   heard.count(counted);
-  carried_ = heard.origin().empty() ? v : shifted(heard, v, -1, heard.origin());
+  carried_ = heard.origin().empty()
+                 ? v
+                 : heard.matrix_of({heard.origin()}).add_changes(v, std::array{-1.0});
   return heard.combined(std::move(v));
 }
 

@@ -1,12 +1,10 @@
 #include "aggregation/robust/distance_based/geometric_median.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <numeric>
 #include <span>
 
-#include "aggregation/kernels/weighted_mean.hpp"
 #include "aggregation/robust/distance_based/median_search.hpp"
 
 namespace starling::aggregation {
@@ -112,7 +110,11 @@ class field {
       away_[near_[i]] = found.distances[i];
     }
     tensor point = heard_.mean(weights);
-    if (far_pull_ > 0) add_far(point, found.weights.back());
+    if (far_pull_ > 0) {
+      // Not one mean over all rows: weights of those 1e37 times as far would underflow.
+      const double share = found.weights.back();
+      point = heard_.matrix().blend(std::move(point), 1 - share, far_, share);
+    }
     return {std::move(point), away_};
   }
 
@@ -135,14 +137,6 @@ class field {
     far_ = heard_.mean(pulled);
     to_far_ = heard_.squared_distances_to(far_);
     far_pull_ = std::sqrt(to_far_[medoid_]) / limit;
-  }
-
-  /// Not one mean over all rows: weights of those 1e37 times as far would underflow.
-  void add_far(tensor& near, double share) const {
-    const std::span<float> out = near.mutate();
-    const std::array<const float*, 2> rows{out.data(), far_.values().data()};
-    const std::array<double, 2> weights{1 - share, share};
-    kernels::weighted_mean(rows, weights, 1, out, heard_.threads());
   }
 
   gathering& heard_;

@@ -1,5 +1,4 @@
 #include "aggregation/robust/distance_based/krum_scores.hpp"
-#include "aggregation/kernels/squared_distances.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -36,7 +35,7 @@ bool proves_choice(const gathering& heard, const std::vector<double>& scores, st
     return false;
   const auto last = ranked[chosen - 1];
   const auto is_close = [&](std::size_t i) {
-    return std::abs(scores[i] - scores[last]) <= 2 * kernels::estimate_error_max * scores[last];
+    return std::abs(scores[i] - scores[last]) <= 2 * estimate_error_max * scores[last];
   };
   return !is_close(ranked[chosen]) || std::ranges::all_of(ranked, [&](std::size_t i) {
     return !is_close(i) || heard.row(i) == heard.row(last);
@@ -55,8 +54,7 @@ std::vector<double> krum_scores_for(gathering& heard, std::size_t chosen) {
   if (heard.has_distances() || heard.dimension() < estimated_from ||
       heard.size() == heard.byzantine() + 3)
     return krum_scores(heard);
-  auto scores =
-      scores_from(heard, kernels::estimated_squared_distances(heard.rows(), heard.threads()));
+  auto scores = scores_from(heard, heard.matrix().estimated_squared_distances());
   return proves_choice(heard, scores, chosen) ? scores : krum_scores(heard);
 }
 

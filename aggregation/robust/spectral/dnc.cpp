@@ -4,7 +4,6 @@
 #include <numeric>
 #include <vector>
 
-#include "aggregation/kernels/squared_distances.hpp"
 #include "aggregation/robust/drawn_coordinates.hpp"
 #include "aggregation/robust/spectral/widest_spread.hpp"
 
@@ -16,13 +15,7 @@ namespace {
 std::vector<double> outlier_scores(gathering& heard, std::size_t draw, std::size_t count) {
   messages::random_source random(messages::substream(heard.seed(), "dnc", draw));
   const auto chosen = drawn_coordinates(random, heard.dimension(), count);
-  const auto values = values_at(heard.rows(), chosen);
-  kernels::rows drawn;
-  drawn.size = count;
-  for (std::size_t i = 0; i < heard.size(); ++i) {
-    drawn.stored.push_back(values.values().data() + i * count);
-  }
-  const auto distances = kernels::squared_distances(drawn, heard.threads());
+  const auto distances = heard.matrix().columns(chosen).squared_distances();
   return widest_spread(distances, std::vector<double>(heard.size(), 1.0)).squared_projections;
 }
 

@@ -1,28 +1,16 @@
 #include "aggregation/robust/trust/foolsgold.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstdint>
 #include <cstring>
-#include <limits>
+#include <utility>
 #include <vector>
-
-#include "aggregation/kernels/squared_distances.hpp"
-#include "aggregation/robust/trust/cosines.hpp"
 
 namespace starling::aggregation {
 
 namespace {
-
-/// sum += row - origin, kept finite.
-void add_change(std::span<float> sum, std::span<const float> row, std::span<const float> origin) {
-  constexpr double most = std::numeric_limits<float>::max();
-  for (std::size_t k = 0; k < sum.size(); ++k) {
-    const double from = origin.empty() ? 0.0 : static_cast<double>(origin[k]);
-    const double next = static_cast<double>(sum[k]) + (static_cast<double>(row[k]) - from);
-    sum[k] = static_cast<float>(std::clamp(next, -most, most));
-  }
-}
 
 /// For each the largest cosine with another, at least 0.
 std::vector<double> largest(const std::vector<double>& cosines, std::size_t n) {
@@ -62,7 +50,8 @@ void foolsgold::remember(gathering& heard) {
   for (std::size_t i = 0; i < heard.size(); ++i) {
     history& known = of(heard, i);
     if (known.sum.size() != heard.dimension()) known.sum = messages::tensor(heard.dimension());
-    add_change(known.sum.mutate(), heard.row(i).values(), heard.origin().values());
+    known.sum = heard.matrix_of({heard.row(i)})
+                    .add_changes(std::move(known.sum), std::array{1.0}, heard.origin());
     known.round = round_;
   }
   while (histories_.size() > std::max(senders_max, heard.size())) {
@@ -123,11 +112,10 @@ bool foolsgold::recall(std::span<const std::byte> memory) {
 messages::result<messages::combination, rule_error> foolsgold::decide(gathering& heard) {
   const std::size_t n = heard.size();
   remember(heard);
-  kernels::rows sums;
-  sums.size = heard.dimension();
-  for (std::size_t i = 0; i < n; ++i) sums.stored.push_back(of(heard, i).sum.values().data());
-  const auto squares = kernels::squared_distances_to(sums, {}, heard.threads());
-  const auto likeness = pardoned(cosines(sums, {}, squares, heard.threads()), n);
+  std::vector<messages::tensor> each(n);
+  for (std::size_t i = 0; i < n; ++i) each[i] = of(heard, i).sum;
+  const row_matrix sums = heard.matrix_of(std::move(each));
+  const auto likeness = pardoned(sums.cosines(sums.squared_distances_to({})), n);
   const double unlike = 1 - *std::min_element(likeness.begin(), likeness.end());
   // Where ln(a / (1 - a)) + 1/2 reaches 0, and where it reaches 1.
   const double least_share = 1 / (1 + std::exp(0.5));

@@ -1,7 +1,6 @@
 #include "aggregation/robust/trust/sign_guard.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <vector>
 
@@ -26,31 +25,11 @@ std::vector<sign_shares> sign_shares_of(gathering& heard) {
   messages::random_source random(messages::substream(heard.seed(), "sign_guard"));
   const std::size_t d = heard.dimension();
   const auto chosen = drawn_coordinates(random, d, (d + one_in - 1) / one_in);
-  const auto origin = heard.origin().values();
-  constexpr std::size_t strip = 512;
-  constexpr std::size_t spans = 16;
-  using counts = std::vector<std::array<std::size_t, 3>>;  // of each row: above, at, below
-  std::vector<counts> found(spans, counts(heard.size()));
-  const auto count = [&](std::span<const std::size_t> some, counts& of) {
-    const auto drawn = values_at(heard.rows(), some);
-    const auto values = drawn.values();
-    for (std::size_t i = 0; i < of.size(); ++i) {
-      for (std::size_t k = 0; k < some.size(); ++k) {
-        const float from = origin.empty() ? 0.0F : origin[some[k]];
-        const float value = values[i * some.size() + k];
-        ++of[i][value > from ? 0 : value < from ? 2 : 1];
-      }
-    }
-  };
-  heard.threads().each(spans, [&](std::size_t span) {
-    const std::size_t end = (span + 1) * chosen.size() / spans;
-    for (std::size_t k = span * chosen.size() / spans; k < end; k += strip) {
-      count(std::span(chosen).subspan(k, std::min(strip, end - k)), found[span]);
-    }
-  });
+  constexpr std::size_t parts = 16;  // the shares' last bits depend on it
+  const auto found = heard.matrix().signs(chosen, heard.origin(), parts);
   std::vector<sign_shares> shares(heard.size());
   const double each = 1 / static_cast<double>(std::max<std::size_t>(chosen.size(), 1));
-  for (const counts& part : found) {
+  for (const sign_counts& part : found) {
     for (std::size_t i = 0; i < shares.size(); ++i) {
       for (std::size_t s = 0; s < 3; ++s) shares[i][s] += each * static_cast<double>(part[i][s]);
     }

@@ -3,14 +3,12 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <array>
 
 #include "tests/aggregation/oracle.hpp"
 
 namespace {
 
 using starling::aggregation::drawn_coordinates;
-using starling::aggregation::values_at;
 using starling::messages::random_source;
 
 TEST_CASE("drawn coordinates are as many as asked for, ascending, each at most once") {
@@ -32,16 +30,6 @@ TEST_CASE("each coordinate is drawn equally often") {
   }
   // 2 500 each; five standard deviations of a binomial count are 217.
   for (const int count : drawn) CHECK(std::abs(count - 2500) < 217);
-}
-
-TEST_CASE("the values at chosen coordinates are those of every row, stored or mixed") {
-  const std::vector<float> first{1, 2, 3, 4};
-  const std::vector<float> second{5, 6, 7, 8};
-  starling::aggregation::kernels::rows rows{{first.data(), second.data()}, 4};
-  const std::vector<std::size_t> chosen{1, 3};
-  CHECK(std::ranges::equal(values_at(rows, chosen).values(), std::array{2, 4, 6, 8}));
-  rows.mixing = {0.5F, 0.5F};
-  CHECK(std::ranges::equal(values_at(rows, chosen).values(), std::array{4, 6}));
 }
 
 }  // namespace

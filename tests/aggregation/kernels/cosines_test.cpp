@@ -1,4 +1,4 @@
-#include "aggregation/robust/trust/cosines.hpp"
+#include "aggregation/kernels/cosines.hpp"
 
 #include <doctest/doctest.h>
 
@@ -6,8 +6,8 @@
 
 namespace {
 
-using starling::aggregation::cosines;
-using starling::aggregation::cosines_with;
+using starling::aggregation::kernels::cosines;
+using starling::aggregation::kernels::cosines_with;
 
 struct vectors {
   explicit vectors(const oracle::rows& x) : all(cases::contributions_of(x)) {

@@ -1,8 +1,9 @@
-#include "aggregation/robust/coordinate_wise/marked_ranks.hpp"
+#include "aggregation/kernels/change_marks.hpp"
 
 #include <doctest/doctest.h>
 
 #include "aggregation/catalogue/rules.hpp"
+#include "messages/types/change_mark.hpp"
 
 using namespace starling;
 

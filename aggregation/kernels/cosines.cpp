@@ -1,15 +1,15 @@
-#include "aggregation/robust/trust/cosines.hpp"
+#include "aggregation/kernels/cosines.hpp"
 
 #include <algorithm>
 #include <cmath>
 
 #include "aggregation/kernels/squared_distances.hpp"
 
-namespace starling::aggregation {
+namespace starling::aggregation::kernels {
 
 namespace {
 
-const kernels::in_order alone;  // a span is one thread's
+const in_order alone;  // a span is one thread's
 constexpr std::size_t strip_columns = 4096;
 constexpr std::size_t spans_max = 16;  // of strips; summed apart, however many threads there are …
 constexpr std::size_t parts_max = std::size_t{1} << 21U;  // … and no more numbers than these
@@ -17,17 +17,20 @@ constexpr std::size_t parts_max = std::size_t{1} << 21U;  // … and no more num
 /// The vectors at length 1, a strip of columns at a time. Each thread has its own.
 class unit_strips {
  public:
-  unit_strips(const kernels::rows& rows, std::span<const float> origin,
+  unit_strips(const rows& vectors, std::span<const float> origin,
               std::span<const double> squared_lengths)
-      : reader_(rows), origin_(origin), strip_(rows.count() * strip_columns), columns_(rows.size) {
-    for (std::size_t i = 0; i < rows.count(); ++i) {
+      : reader_(vectors),
+        origin_(origin),
+        strip_(vectors.count() * strip_columns),
+        columns_(vectors.size) {
+    for (std::size_t i = 0; i < vectors.count(); ++i) {
       const double length = std::sqrt(squared_lengths[i]);
       scales_.push_back(length > 0 ? 1 / length : 0.0);
       units_.stored.push_back(strip_.data() + i * strip_columns);
     }
   }
 
-  const kernels::rows& load(std::size_t begin) {
+  const rows& load(std::size_t begin) {
     units_.size = std::min(strip_columns, columns_ - begin);
     reader_.load(begin, units_.size, strip_.data(), strip_columns);
     for (std::size_t i = 0; i < scales_.size(); ++i) {
@@ -41,25 +44,25 @@ class unit_strips {
   }
 
  private:
-  kernels::column_reader reader_;
+  column_reader reader_;
   std::span<const float> origin_;
   std::vector<float> strip_;
   std::size_t columns_;
   std::vector<double> scales_;
-  kernels::rows units_;
+  rows units_;
 };
 
 /// The sum over all strips of the numbers that `measure` finds in one.
 template <class Measure>
-std::vector<double> summed(const kernels::rows& rows, std::span<const float> origin,
-                           std::span<const double> squared_lengths, const kernels::workers& threads,
+std::vector<double> summed(const rows& vectors, std::span<const float> origin,
+                           std::span<const double> squared_lengths, const workers& threads,
                            std::size_t numbers, const Measure& measure) {
-  const std::size_t strips = (rows.size + strip_columns - 1) / strip_columns;
+  const std::size_t strips = (vectors.size + strip_columns - 1) / strip_columns;
   const std::size_t most = std::clamp<std::size_t>(parts_max / numbers, 1, spans_max);
   const std::size_t spans = std::min(most, strips);
   std::vector<double> parts(spans * numbers);
   threads.each(spans, [&](std::size_t span) {
-    unit_strips units(rows, origin, squared_lengths);
+    unit_strips units(vectors, origin, squared_lengths);
     for (std::size_t s = span * strips / spans; s < (span + 1) * strips / spans; ++s) {
       const std::vector<double> found = measure(units.load(s * strip_columns));
       for (std::size_t k = 0; k < numbers; ++k) parts[span * numbers + k] += found[k];
@@ -77,13 +80,11 @@ double cosine(double squared_distance, double a, double b) {
 
 }  // namespace
 
-std::vector<double> cosines(const kernels::rows& rows, std::span<const float> origin,
-                            std::span<const double> squared_lengths,
-                            const kernels::workers& threads) {
-  const std::size_t m = rows.count();
-  auto all = summed(rows, origin, squared_lengths, threads, m * m, [](const kernels::rows& units) {
-    return kernels::squared_distances(units, alone);
-  });
+std::vector<double> cosines(const rows& vectors, std::span<const float> origin,
+                            std::span<const double> squared_lengths, const workers& threads) {
+  const std::size_t m = vectors.count();
+  auto all = summed(vectors, origin, squared_lengths, threads, m * m,
+                    [](const rows& units) { return squared_distances(units, alone); });
   for (std::size_t i = 0; i < m; ++i) {
     for (std::size_t j = 0; j < m; ++j) {
       all[i * m + j] = cosine(all[i * m + j], squared_lengths[i], squared_lengths[j]);
@@ -92,14 +93,13 @@ std::vector<double> cosines(const kernels::rows& rows, std::span<const float> or
   return all;
 }
 
-std::vector<double> cosines_with(std::size_t reference, const kernels::rows& rows,
+std::vector<double> cosines_with(std::size_t reference, const rows& vectors,
                                  std::span<const float> origin,
-                                 std::span<const double> squared_lengths,
-                                 const kernels::workers& threads) {
-  auto all = summed(rows, origin, squared_lengths, threads, rows.count(),
-                    [reference](const kernels::rows& units) {
+                                 std::span<const double> squared_lengths, const workers& threads) {
+  auto all = summed(vectors, origin, squared_lengths, threads, vectors.count(),
+                    [reference](const rows& units) {
                       const std::span<const float> point(units.stored[reference], units.size);
-                      return kernels::squared_distances_to(units, point, alone);
+                      return squared_distances_to(units, point, alone);
                     });
   for (std::size_t i = 0; i < all.size(); ++i) {
     all[i] = cosine(all[i], squared_lengths[i], squared_lengths[reference]);
@@ -107,4 +107,4 @@ std::vector<double> cosines_with(std::size_t reference, const kernels::rows& row
   return all;
 }
 
-}  // namespace starling::aggregation
+}  // namespace starling::aggregation::kernels

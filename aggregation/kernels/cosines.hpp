@@ -7,7 +7,7 @@
 #include "aggregation/kernels/rows.hpp"
 #include "aggregation/kernels/workers.hpp"
 
-namespace starling::aggregation {
+namespace starling::aggregation::kernels {
 
 /// Cosines between m vectors row i - origin: C[i m + j]. A vector of length zero has none with any.
 ///
@@ -16,14 +16,12 @@ namespace starling::aggregation {
 ///
 /// Shape:  m squared lengths; an empty origin is zero.
 /// Cost:   O(m² d) time, O(m²) memory and a strip of the rows.
-std::vector<double> cosines(const kernels::rows& rows, std::span<const float> origin,
-                            std::span<const double> squared_lengths,
-                            const kernels::workers& threads);
+std::vector<double> cosines(const rows& vectors, std::span<const float> origin,
+                            std::span<const double> squared_lengths, const workers& threads);
 
 /// The cosine of each with vector `reference`. Cost: O(m d) time.
-std::vector<double> cosines_with(std::size_t reference, const kernels::rows& rows,
+std::vector<double> cosines_with(std::size_t reference, const rows& vectors,
                                  std::span<const float> origin,
-                                 std::span<const double> squared_lengths,
-                                 const kernels::workers& threads);
+                                 std::span<const double> squared_lengths, const workers& threads);
 
-}  // namespace starling::aggregation
+}  // namespace starling::aggregation::kernels
