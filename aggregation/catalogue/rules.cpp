@@ -270,11 +270,15 @@ std::size_t byzantine_max(const aggregation_options& o, std::size_t n) {
   return byzantine_max(o.rule);
 }
 
+rule_traits traits_of(const options::options& o) {
+  for (const entry& own : own_rules) {
+    if (own.holds(o)) return own.make(o)->traits();
+  }
+  return {};
+}
+
 bool uses_byzantine(const options::options& o) {
-  return !std::holds_alternative<options::mean>(o) &&
-         !std::holds_alternative<options::centered_clipping>(o) &&
-         !std::holds_alternative<options::foolsgold>(o) &&
-         !std::holds_alternative<options::fltrust>(o) && !std::holds_alternative<options::best>(o);
+  return traits_of(o).uses_byzantine;
 }
 
 rule_description description_of(const options::options& kind) {

@@ -54,6 +54,9 @@ std::span<const std::string_view> pre_step_names();
 std::size_t byzantine_max(const starling::rule::options& options);
 /// The same among n proposals: floor(ratio · n) where a ratio is given.
 std::size_t byzantine_max(const aggregation_options& options, std::size_t n);
+/// The traits of a built-in rule, without pre-steps. `auto` and registered rules have the defaults:
+/// no factory is called.
+rule_traits traits_of(const starling::rule::options& options);
 /// Whether the rule itself has a use for f; else what is before it may have.
 bool uses_byzantine(const starling::rule::options& options);
 

@@ -18,7 +18,12 @@ namespace starling::aggregation {
 class mean : public rule {
  public:
   [[nodiscard]] std::string_view name() const override { return "mean"; }
-  [[nodiscard]] rule_traits traits() const override { return {.unbounded = true}; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.unbounded = true,
+            .uses_byzantine = false,
+            .is_plain_mean = true,
+            .marks = mark_use::averaged};
+  }
   [[nodiscard]] bool uses_weights() const override { return true; }
   [[nodiscard]] std::size_t contributions_min(std::size_t /*byzantine*/) const override {
     return 1;

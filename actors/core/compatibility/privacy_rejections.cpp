@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "actors/core/compatibility/features.hpp"
+#include "aggregation/catalogue/rules.hpp"
 #include "optimizers/core/models/layer_keywords.hpp"
 
 namespace starling::actors::features {
@@ -162,7 +163,7 @@ void reject_for_rows(std::vector<incompatibility>& rows) {
 
 bool changes_the_mean(facts f) {
   const auto& how = f.options.aggregation;
-  return f.own.rules || !std::holds_alternative<rule::mean>(how.rule) || !how.before.empty() ||
+  return f.own.rules || !aggregation::traits_of(how.rule).is_plain_mean || !how.before.empty() ||
          !how.changes.empty();
 }
 

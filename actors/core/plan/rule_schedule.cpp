@@ -36,7 +36,7 @@ std::optional<unfit_rule> refuse_rule(const rule_in_force& rule, const rule_term
 messages::result<rule_in_force, std::string> in_force(const aggregation_options& options) {
   auto made = aggregation::make_rule(options);
   if (!made) return messages::failure{made.error()};
-  const bool plain = std::holds_alternative<rule::mean>(options.rule) && options.before.empty() &&
+  const bool plain = aggregation::traits_of(options.rule).is_plain_mean && options.before.empty() &&
                      options.by_loss.drop == 0 && options.detect == detector::none;
   const auto* custom = std::get_if<rule::registered>(&options.rule);
   const bool unknown =

@@ -11,6 +11,7 @@
 #include "actors/exchange/ranges/range_layout.hpp"
 #include "actors/exchange/ranges/range_source.hpp"
 #include "actors/exchange/shards/exchange_choice.hpp"
+#include "aggregation/catalogue/rules.hpp"
 
 // The counts follow who holds a tensor. What depends on timing, such as how far the monitor lags
 // behind the nodes, is measured: tests/benchmarks/memory/sweep.py compares them with real runs.
@@ -68,10 +69,14 @@ double copies_for_compression(const plan& run, const process_load& load, std::si
 /// What rules carry from one round to the next.
 double copies_in_rules(const plan& run, const process_load& load) {
   const double aggregating = load.tree ? load.aggregators : load.nodes;
-  const auto& rule = run.options.aggregation.rule;
-  if (std::holds_alternative<rule::centered_clipping>(rule)) return aggregating;
-  if (!std::holds_alternative<rule::foolsgold>(rule)) return 0;
-  // The sum of each sender's updates.
+  switch (aggregation::traits_of(run.options.aggregation.rule).keeps) {
+    case aggregation::kept_models::none:
+      return 0;
+    case aggregation::kept_models::one:
+      return aggregating;
+    case aggregation::kept_models::one_per_sender:
+      break;
+  }
   if (!load.tree) return load.links + load.nodes;
   return aggregating * static_cast<double>(run.graph->members() - 1) /
          static_cast<double>(run.graph->aggregators());

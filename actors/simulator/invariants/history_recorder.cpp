@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/core/identity/run_identity.hpp"
+#include "aggregation/catalogue/rules.hpp"
 #include "messages/types/content_hash.hpp"
 
 namespace starling::actors {
@@ -88,7 +89,7 @@ class watched_strategy final : public optimizers::strategy {
 bool model_is_mean_of_sums(const plan& run) {
   const auto& o = run.options;
   const auto& how = o.aggregation;
-  const bool mean = std::holds_alternative<rule::mean>(how.rule) && how.before.empty() &&
+  const bool mean = aggregation::traits_of(how.rule).is_plain_mean && how.before.empty() &&
                     how.changes.empty() && how.weights.samples && !how.keeps_reputations();
   return run.buckets && run.graph->aggregators() == 1 && mean && !run.server && !run.validation &&
          !run.has_variate && !run.downlink && o.adversaries.count == 0 &&

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "actors/network/host/muster.hpp"
+#include "aggregation/catalogue/rules.hpp"
 
 namespace starling::actors {
 
@@ -82,7 +83,7 @@ class agreement_checker {
     if (history_->graph->aggregators() > 0) return true;
     // Each peer weighs the others by reputations of its own.
     if (history_->graph->kind() != "mesh" || o.aggregation.weights.reputation) return false;
-    if (std::holds_alternative<rule::monna>(o.aggregation.rule)) return false;  // centred on itself
+    if (aggregation::traits_of(o.aggregation.rule).centres_on_trusted) return false;  // on itself
     auto& peer = peers_[report.member];
     // It may have replaced the owner of a shard, whose deadline has cut differently.
     if (peer.requested_result >= report.round) return false;

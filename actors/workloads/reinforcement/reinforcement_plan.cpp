@@ -121,12 +121,11 @@ void choose_change_marks(plan& run, const policy_task& task, const plug_ins& own
                         !o.privacy.enabled() && !o.secure_aggregation.enabled &&
                         !o.exchange.overlap && !o.rounds.fedbuff &&
                         o.exchange.compression == "none" && !hosts_compress_lossily(o);
-  const bool is_median = std::holds_alternative<rule::median>(o.aggregation.rule);
-  const bool ranks =
-      (is_median || std::holds_alternative<rule::trimmed_mean>(o.aggregation.rule)) &&
-      run.revised_rules && aggregation::byzantine_max(o.aggregation, o.nodes) > 0;
-  run.marks_changes = is_exact && (ranks || std::holds_alternative<rule::mean>(o.aggregation.rule));
-  if (is_median && !run.marks_changes)
+  const auto marks = aggregation::traits_of(o.aggregation.rule).marks;
+  const bool ranks = marks == aggregation::mark_use::ranked && run.revised_rules &&
+                     aggregation::byzantine_max(o.aggregation, o.nodes) > 0;
+  run.marks_changes = is_exact && (ranks || marks == aggregation::mark_use::averaged);
+  if (std::holds_alternative<rule::median>(o.aggregation.rule) && !run.marks_changes)
     run.warn(
         run_cause::unusual_setting,
         "under this median, a cell of the table learns only in rounds in which half of the nodes "

@@ -28,6 +28,9 @@ class centered_clipping : public rule {
   explicit centered_clipping(const starling::rule::centered_clipping& options = {});
 
   [[nodiscard]] std::string_view name() const override { return "centered_clipping"; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.uses_byzantine = false, .keeps = kept_models::one};
+  }
   [[nodiscard]] bool carries_state() const override { return true; }
   [[nodiscard]] std::optional<std::vector<std::byte>> memory() const override;
   [[nodiscard]] bool recall(std::span<const std::byte> memory) override;

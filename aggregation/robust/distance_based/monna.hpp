@@ -20,7 +20,7 @@ class monna : public rule {
  public:
   [[nodiscard]] std::string_view name() const override { return "monna"; }
   [[nodiscard]] rule_traits traits() const override {
-    return {.updates_to_compare = 3, .needs_byzantine = true};
+    return {.updates_to_compare = 3, .needs_byzantine = true, .centres_on_trusted = true};
   }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;

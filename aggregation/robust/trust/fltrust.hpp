@@ -26,7 +26,7 @@ class fltrust : public rule {
 
   [[nodiscard]] std::string_view name() const override { return "fltrust"; }
   [[nodiscard]] rule_traits traits() const override {
-    return {.updates_to_compare = 2, .compares_directions = true};
+    return {.updates_to_compare = 2, .compares_directions = true, .uses_byzantine = false};
   }
   [[nodiscard]] std::size_t contributions_min(std::size_t /*byzantine*/) const override {
     return 1;

@@ -42,7 +42,11 @@ class foolsgold : public rule {
 
   [[nodiscard]] std::string_view name() const override { return "foolsgold"; }
   [[nodiscard]] rule_traits traits() const override {
-    return {.updates_to_compare = 3, .compares_directions = true, .unbounded = true};
+    return {.updates_to_compare = 3,
+            .compares_directions = true,
+            .unbounded = true,
+            .uses_byzantine = false,
+            .keeps = kept_models::one_per_sender};
   }
   [[nodiscard]] bool carries_state() const override { return true; }
   [[nodiscard]] std::optional<std::vector<std::byte>> memory() const override;

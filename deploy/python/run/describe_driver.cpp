@@ -76,7 +76,7 @@ std::string obstacle_to_exact_mean(const swarm_options& options) {
   if (options.rounds.mode != round_mode::synchronous) return "rounds.mode";
   if (options.rounds.sample < 1) return "rounds.sample";
   if (options.rounds.quorum < 1) return "rounds.quorum";
-  if (!std::holds_alternative<rule::mean>(how.rule)) return "aggregation.rule";
+  if (!aggregation::traits_of(how.rule).is_plain_mean) return "aggregation.rule";
   if (!how.before.empty()) return "aggregation.before";
   if (!how.changes.empty()) return "aggregation.changes";
   if (how.keeps_reputations()) return "aggregation.reputation";

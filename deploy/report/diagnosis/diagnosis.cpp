@@ -66,7 +66,7 @@ std::string against_adversaries(const swarm_options& options) {
   const auto count = std::max(options.adversaries.count, options.adversaries.nodes.size());
   const std::string attackers =
       grouped(count) + " of " + grouped(options.nodes) + " nodes are Byzantine";
-  const bool averages = std::holds_alternative<starling::rule::mean>(rule);
+  const bool averages = aggregation::traits_of(rule).is_plain_mean;
   const bool too_low = aggregation::uses_byzantine(rule) &&
                        aggregation::byzantine_max(options.aggregation, options.nodes) < count;
   if (count == 0 || (!averages && !too_low)) return {};
@@ -150,7 +150,7 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
             " different numbers, and each was taken for a class; to predict a quantity, set "
             "data.regression: true"};
   }
-  const bool believes_all = std::holds_alternative<starling::rule::mean>(options.aggregation.rule);
+  const bool believes_all = aggregation::traits_of(options.aggregation.rule).is_plain_mean;
   const std::string defence = against_adversaries(options);
   if (!defence.empty()) advice.push_back(defence);
   std::uint64_t accepted = 0;

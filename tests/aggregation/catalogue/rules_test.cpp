@@ -93,4 +93,38 @@ TEST_CASE("a factory that makes nothing is a failure with its name") {
   CHECK(made.error().find("empty_handed") != std::string::npos);
 }
 
+TEST_CASE("the traits of each built-in rule say what it uses and keeps") {
+  using names = std::vector<std::string>;
+  const auto with = [](auto has) {
+    names found;
+    for (const std::string& name : rule_names()) {
+      if (has(traits_of(rule_options_by_name(name, 1).value()))) found.push_back(name);
+    }
+    return found;
+  };
+  CHECK(with([](rule_traits t) { return !t.uses_byzantine; }) ==
+        names{"mean", "centered_clipping", "foolsgold", "fltrust", "best"});
+  CHECK(with([](rule_traits t) { return t.is_plain_mean; }) == names{"mean"});
+  CHECK(with([](rule_traits t) { return t.centres_on_trusted; }) == names{"monna"});
+  CHECK(with([](rule_traits t) { return t.keeps == kept_models::one; }) ==
+        names{"centered_clipping"});
+  CHECK(with([](rule_traits t) { return t.keeps == kept_models::one_per_sender; }) ==
+        names{"foolsgold"});
+  CHECK(with([](rule_traits t) { return t.marks == mark_use::averaged; }) == names{"mean"});
+  CHECK(with([](rule_traits t) { return t.marks == mark_use::ranked; }) ==
+        names{"median", "trimmed_mean"});
+}
+
+TEST_CASE("auto and a rule that is not registered yet have a use for f") {
+  CHECK(uses_byzantine(options::automatic{}));
+  CHECK(uses_byzantine(options::registered{"not registered"}));
+}
+
+TEST_CASE("the mean behind a pre-step is not the plain mean") {
+  CHECK_FALSE(make_rule(starling::aggregation_options{.before = {starling::before::nnm}})
+                  .value()
+                  ->traits()
+                  .is_plain_mean);
+}
+
 }  // namespace
