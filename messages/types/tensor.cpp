@@ -34,11 +34,39 @@ struct hash_memo {
   std::map<std::pair<const std::byte*, std::size_t>, tensor::hash> by_range;
 };
 
+/// Elements on a device, and their copy on the host once that has been needed.
+struct device_elements {
+  std::shared_ptr<const device_storage> storage;
+  std::size_t size = 0;
+  std::mutex mutex{};
+  std::atomic<bool> has_copy = false;
+  tensor copy{};
+
+  const tensor& on_host() {
+    if (has_copy.load(std::memory_order_acquire)) return copy;
+    const std::lock_guard lock(mutex);
+    if (!has_copy.load(std::memory_order_relaxed)) {
+      auto downloaded = tensor::uninitialised(size);
+      storage->download(downloaded.mutate());
+      copy = std::move(downloaded);
+      has_copy.store(true, std::memory_order_release);
+    }
+    return copy;
+  }
+};
+
+/// Follows the header of a tensor on a device.
+struct device_part {
+  std::shared_ptr<device_elements> elements;
+  std::size_t first = 0;
+};
+
 }  // namespace
 
-/// The header of a storage, whose elements follow it, or of a view.
+/// The header of a storage, whose elements follow it, of a view, or of elements on a device.
 struct tensor::block {
   enum class finiteness : std::uint8_t { unknown, finite, not_finite };
+  enum class placement : std::uint8_t { plain, pooled, view, device };
 
   /// Follows the header of a view or of a pooled storage.
   struct extension {
@@ -50,15 +78,28 @@ struct tensor::block {
   std::atomic<std::uint32_t> owners{1};
   std::atomic<finiteness> known{finiteness::unknown};
   messages::precision of = messages::precision::float32;
-  bool view = false;
-  bool pooled = false;
+  placement placed = placement::plain;
   std::size_t size = 0;
 
   extension& extended() { return *std::launder(reinterpret_cast<extension*>(this + 1)); }
-  block& storage() { return view ? *extended().storage : *this; }
+  device_part& on_device() { return *std::launder(reinterpret_cast<device_part*>(this + 1)); }
+  [[nodiscard]] bool is(placement one) const { return placed == one; }
+  block& storage() { return is(placement::view) ? *extended().storage : *this; }
+
+  static block* for_device(device_part part, std::size_t size, finiteness known) {
+    void* memory = std::malloc(sizeof(block) + sizeof(device_part));
+    if (memory == nullptr) throw std::bad_alloc();
+    auto* made = new (memory) block;
+    made->size = size;
+    made->known = known;
+    made->placed = placement::device;
+    new (made + 1) device_part(std::move(part));
+    return made;
+  }
   /// Null for a small storage, which is hashed anew each time.
   hash_memo* memo() {
-    if (!storage().pooled) return nullptr;
+    if (is(placement::device)) return on_device().elements->on_host().block_->memo();
+    if (!storage().is(placement::pooled)) return nullptr;
     auto& place = storage().extended().memo;
     hash_memo* present = place.load();
     if (present != nullptr) return present;
@@ -66,7 +107,7 @@ struct tensor::block {
     return place.compare_exchange_strong(present, fresh.get()) ? fresh.release() : present;
   }
   void forget_hashes() {
-    if (pooled) delete extended().memo.exchange(nullptr);
+    if (is(placement::pooled)) delete extended().memo.exchange(nullptr);
   }
 };
 
@@ -135,16 +176,17 @@ tensor::block* tensor::allocate(std::size_t size, messages::precision of) {
   auto* b = new (memory) block;
   b->size = size;
   b->of = of;
-  b->pooled = pooled;
+  b->placed = pooled ? block::placement::pooled : block::placement::plain;
   if (pooled) new (b + 1) block::extension;
   return b;
 }
 
 void tensor::release(block* b) noexcept {
   while (b != nullptr && b->owners.fetch_sub(1, std::memory_order_acq_rel) == 1) {
-    block* const viewed = b->view ? &b->storage() : nullptr;
+    block* const viewed = b->is(block::placement::view) ? &b->storage() : nullptr;
     b->forget_hashes();
-    if (b->pooled) {
+    if (b->is(block::placement::device)) std::destroy_at(&b->on_device());
+    if (b->is(block::placement::pooled)) {
       tensor_pool().give(b, total_bytes(b->size, b->of));
     } else {
       std::free(b);
@@ -157,7 +199,11 @@ std::byte* tensor::data(block* b) {
   static_assert(sizeof(block) <= short_header);
   static_assert(sizeof(block) + sizeof(block::extension) <= alignment);
   if (b == nullptr) return nullptr;
-  if (b->view) return b->extended().first;
+  if (b->is(block::placement::view)) return b->extended().first;
+  if (b->is(block::placement::device)) {
+    const auto& [elements, first] = b->on_device();
+    return data(elements->on_host().block_) + first * sizeof(float);
+  }
   return reinterpret_cast<std::byte*>(b) + header_bytes(b->size, b->of);
 }
 
@@ -179,6 +225,37 @@ tensor tensor::uninitialised(std::size_t size, messages::precision of) {
   tensor t;
   t.block_ = allocate(size, of);
   return t;
+}
+
+tensor tensor::on_device(std::shared_ptr<const device_storage> storage, std::size_t size,
+                         std::optional<bool> all_finite) {
+  STARLING_ASSERT(storage != nullptr, "a tensor on a device needs a storage");
+  using enum block::finiteness;
+  tensor t;
+  if (size == 0) return t;
+  t.block_ = block::for_device({std::make_shared<device_elements>(std::move(storage), size)}, size,
+                               all_finite ? (*all_finite ? finite : not_finite) : unknown);
+  return t;
+}
+
+tensor tensor::with_device_copy(std::shared_ptr<const device_storage> storage) const {
+  expect(precision() == messages::precision::float32);
+  auto both = on_device(std::move(storage), size(), std::nullopt);
+  if (both.empty()) return both;
+  both.block_->known = block_->known.load(std::memory_order_relaxed);
+  auto& elements = *both.block_->on_device().elements;
+  elements.copy = *this;
+  elements.has_copy = true;
+  return both;
+}
+
+device_range tensor::device() const {
+  if (block_ == nullptr || !block_->is(block::placement::device)) return {};
+  return {block_->on_device().elements->storage.get(), block_->on_device().first};
+}
+
+bool tensor::is_on_host() const {
+  return device().storage == nullptr || block_->on_device().elements->has_copy;
 }
 
 tensor::tensor(const tensor& other) noexcept : block_(other.block_) {
@@ -215,7 +292,8 @@ std::span<const std::byte> tensor::bytes() const {
 
 void tensor::own() {
   if (block_ == nullptr) return;
-  if (block_->view || block_->owners.load(std::memory_order_acquire) != 1) {
+  if (block_->is(block::placement::view) || block_->is(block::placement::device) ||
+      block_->owners.load(std::memory_order_acquire) != 1) {
     auto copy = uninitialised(size(), precision());
     std::memcpy(data(copy.block_), data(block_), bytes().size());
     *this = std::move(copy);
@@ -263,7 +341,11 @@ bool tensor::all_finite() const {
 }
 
 bool tensor::same_range(const tensor& other) const {
-  return data(block_) == data(other.block_) && size() == other.size();
+  if (size() != other.size()) return false;
+  const auto mine = device(), theirs = other.device();
+  if (mine.storage == nullptr && theirs.storage == nullptr)
+    return data(block_) == data(other.block_);
+  return mine.storage == theirs.storage && mine.first == theirs.first;
 }
 
 tensor tensor::slice(std::size_t first, std::size_t count) const {
@@ -272,6 +354,14 @@ tensor tensor::slice(std::size_t first, std::size_t count) const {
   }
   if (count == 0) return {};
   if (count == size()) return *this;
+  if (block_->is(block::placement::device) && first % slice_alignment == 0) {
+    using enum block::finiteness;
+    const auto& whole = block_->on_device();
+    tensor part;
+    part.block_ = block::for_device({whole.elements, whole.first + first}, count,
+                                    block_->known == finite ? finite : unknown);
+    return part;
+  }
   auto* const begin = data(block_) + first * element_bytes(block_->of);
   if (first % slice_alignment != 0) {
     auto copy = uninitialised(count, block_->of);
@@ -284,7 +374,7 @@ tensor tensor::slice(std::size_t first, std::size_t count) const {
   part.block_ = new (memory) block;
   part.block_->size = count;
   part.block_->of = block_->of;
-  part.block_->view = true;
+  part.block_->placed = block::placement::view;
   new (part.block_ + 1) block::extension{&block_->storage(), begin};
   block_->storage().owners.fetch_add(1, std::memory_order_relaxed);
   return part;

@@ -3,9 +3,13 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
+
+#include "messages/types/device_storage.hpp"
 
 namespace starling::messages {
 
@@ -17,6 +21,9 @@ enum class precision : std::uint8_t { float32, float64 };
 /// Immutable while shared: `mutate` copies first unless this is the only owner. Storage of 16
 /// or more float32 is 64-byte aligned. Copying is one atomic increment; safe across threads as
 /// `std::shared_ptr<const T>` is.
+///
+/// Its elements may be on a device. Whatever reads them then downloads them, once, and throws
+/// std::runtime_error if the device has failed.
 class tensor {
  public:
   using hash = std::array<std::byte, 32>;                            ///< BLAKE3.
@@ -30,6 +37,11 @@ class tensor {
   explicit tensor(std::span<const double> values);
   /// `size` elements of unspecified value, for whoever fills them at once.
   static tensor uninitialised(std::size_t size, precision of = precision::float32);
+  /// `size` float32 on a device. `all_finite`: what is known of them.
+  static tensor on_device(std::shared_ptr<const device_storage> storage, std::size_t size,
+                          std::optional<bool> all_finite);
+  /// The same elements, which have been uploaded to `storage`.
+  [[nodiscard]] tensor with_device_copy(std::shared_ptr<const device_storage> storage) const;
 
   tensor(const tensor& other) noexcept;
   tensor(tensor&& other) noexcept : block_(std::exchange(other.block_, nullptr)) {}
@@ -52,6 +64,10 @@ class tensor {
   /// share them.
   [[nodiscard]] std::span<float> mutate();
   [[nodiscard]] std::span<double> mutate_doubles();
+  /// Where the elements are on a device. After `mutate` they are on none.
+  [[nodiscard]] device_range device() const;
+  /// Whether they can be read without a download.
+  [[nodiscard]] bool is_on_host() const;
   /// Whether no element is NaN or infinite. Looked at once per storage, however many share it.
   [[nodiscard]] bool all_finite() const;
   /// Whether both are the same storage, hence equal without looking.
