@@ -2,9 +2,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <span>
 
 namespace starling::messages {
+
+class device_arithmetic;
 
 /// Float32 elements in the memory of a device. They do not change once a tensor has them.
 /// Thread-safe.
@@ -19,6 +22,8 @@ class device_storage {
   ///
   /// Throws: std::runtime_error if the device has failed.
   virtual void download(std::span<float> to) const = 0;
+  /// What their device computes; null: nothing, and they are downloaded instead.
+  [[nodiscard]] virtual std::shared_ptr<const device_arithmetic> arithmetic() const { return {}; }
 };
 
 /// Where a tensor's elements are on a device.

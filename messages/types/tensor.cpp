@@ -16,6 +16,7 @@
 #include "messages/assertion.hpp"
 #include "messages/instruction_sets.hpp"
 #include "messages/types/blake3.hpp"
+#include "messages/types/device_arithmetic.hpp"
 #include "messages/types/storage/block_pool.hpp"
 
 namespace starling::messages {
@@ -154,6 +155,19 @@ STARLING_EACH_SET bool all_finite(const float* values, std::size_t size) {
 
 std::span<const std::byte> chunk_at(std::span<const std::byte> bytes, std::size_t first) {
   return bytes.subspan(first, std::min(tensor::chunk_bytes, bytes.size() - first));
+}
+
+bool is_finite_throughout(const tensor& t) {
+  if (const auto device = t.is_on_host() ? nullptr : arithmetic_of(t)) return device->all_finite(t);
+  return t.precision() == precision::float64 ? all_finite(t.doubles())
+                                             : all_finite(t.values().data(), t.size());
+}
+
+/// The device that has both, unless the host has both too.
+std::shared_ptr<const device_arithmetic> common_device(const tensor& a, const tensor& b) {
+  const auto *first = a.device().storage, *second = b.device().storage;
+  if (first == nullptr || second == nullptr || first->owner() != second->owner()) return nullptr;
+  return a.is_on_host() && b.is_on_host() ? nullptr : first->arithmetic();
 }
 
 void expect(bool fine) {
@@ -318,6 +332,8 @@ std::span<double> tensor::mutate_doubles() {
 
 bool operator==(const tensor& a, const tensor& b) {
   if (a.same_storage(b)) return true;
+  if (a.size() != b.size()) return false;
+  if (const auto device = common_device(a, b)) return device->same_bits(a, b);
   const auto x = a.bytes();
   const auto y = b.bytes();
   if (x.size() != y.size() || a.precision() != b.precision()) return false;
@@ -331,9 +347,7 @@ bool tensor::all_finite() const {
   }
   auto known = block_->known.load(std::memory_order_relaxed);
   if (known == block::finiteness::unknown) {
-    const bool fine = block_->of == messages::precision::float64
-                          ? messages::all_finite(doubles())
-                          : messages::all_finite(values().data(), size());
+    const bool fine = is_finite_throughout(*this);
     known = fine ? block::finiteness::finite : block::finiteness::not_finite;
     block_->known.store(known, std::memory_order_relaxed);
   }
