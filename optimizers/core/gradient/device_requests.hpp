@@ -53,6 +53,7 @@ struct training_request {
   float clip = 0;                 ///< The longest gradient; 0: any.
   messages::tensor correction{};  ///< Is added to each gradient, as by `tilted_model`; or empty.
   std::uint64_t seed = 0;         ///< Of this node and round, for dropout.
+  float pull = 0;  ///< With a `correction`: so many times the parameters are added as well (Ditto).
 };
 
 struct training_answer {
