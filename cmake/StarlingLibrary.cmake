@@ -68,6 +68,32 @@ function(starling_embed target)
   target_include_directories(${target} PRIVATE ${PROJECT_BINARY_DIR}/embedded)
 endfunction()
 
+# starling_embed_all(TARGET FOLDER EXTENSION): embeds all such files. The header "FOLDER/all.hpp"
+# lists their names and texts in starling::embedded::all_EXTENSION.
+function(starling_embed_all target folder extension)
+  cmake_path(ABSOLUTE_PATH folder)
+  file(GLOB files CONFIGURE_DEPENDS ${folder}/*.${extension})
+  starling_embed(${target} ${files})
+  cmake_path(RELATIVE_PATH folder BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set(includes "")
+  set(rows "")
+  foreach(file IN LISTS files)
+    cmake_path(GET file FILENAME name)
+    string(MAKE_C_IDENTIFIER ${name} identifier)
+    string(TOLOWER ${identifier} identifier)
+    string(APPEND includes "#include \"${name}.hpp\"\n")
+    string(APPEND rows "  {\"${name}\", ${identifier}},\n")
+  endforeach()
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/embedded/${folder}/all.hpp @ONLY CONTENT [[
+#pragma once
+#include <utility>
+@includes@namespace starling::embedded {
+inline constexpr std::pair<std::string_view, std::string_view> all_@extension@[] = {
+@rows@};
+}
+]])
+endfunction()
+
 # starling_embed_text(PATH TEXT): writes the header that starling_embed would for such a file.
 function(starling_embed_text header text)
   cmake_path(GET header FILENAME name)

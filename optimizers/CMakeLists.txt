@@ -25,4 +25,11 @@ if(STARLING_ONNX)  # headers only, and in none of ours
   target_include_directories(starling_optimizers SYSTEM PRIVATE ${PROTOZERO_INCLUDE_DIR})
 endif()
 
+if(STARLING_DEVICES AND STARLING_SHELLS)
+  starling_embed_all(starling_optimizers backends/devices/kernels cl)
+  # So an edit of a kernel compiles one small file.
+  set_source_files_properties(backends/devices/runtime/kernel_files_driver.cpp
+    PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endif()
+
 starling_modules(starling_optimizers optimizers::registry)

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <stdexcept>
 #include <string>
@@ -42,13 +43,54 @@ struct kernel_request {
   auto operator<=>(const kernel_request&) const = default;
 };
 
-struct launch {
-  kernel_request kernel;
-  std::array<std::uint32_t, 3> blocks{1, 1, 1};  ///< The second and third are at most 65,535.
-  std::vector<std::uint64_t> arguments{};        ///< Each parameter of a kernel is a `u64`.
+/// What the factors of a `library_product` are. Sums and the result are always float32.
+enum class factor_format : unsigned char {
+  float32,
+  tf32,  ///< Stored as float32. Tensor cores round them to 10 bits of mantissa; other devices do
+         ///< not.
+  bfloat16,
 };
 
-/// Launches that have been compiled, and are replayed as one.
+/// A row-major matrix. Tensor cores are fastest if each row begins at a multiple of 16 bytes.
+struct product_factor {
+  address first = 0;
+  std::uint32_t stride = 0;    ///< Elements from one stored row to the next.
+  bool is_transposed = false;  ///< The product uses the transpose of what is stored.
+};
+
+/// c = alpha a b + beta c by cuBLASLt or CLBlast, where a is rows × depth and b is depth × columns,
+/// after any transposition. With beta = 0, c is not read. It overlaps neither factor.
+///
+/// It is for a large product of one node; give each node a launch of its own. On one device, the
+/// bits depend only on the operands, the sizes, the strides and each address modulo 16. They are
+/// not the processor's.
+///
+/// The library is loaded when a product is first recorded or run, so record before round 1 to learn
+/// that it is missing. Cost: CLBlast compiles for some seconds at first, and gets bfloat16 factors
+/// as float32 copies.
+struct library_product {
+  std::uint32_t rows = 0;
+  std::uint32_t columns = 0;
+  std::uint32_t depth = 0;
+  product_factor a{};
+  product_factor b{};
+  address c = 0;
+  std::uint32_t c_stride = 0;
+  float alpha = 1;
+  float beta = 0;
+  factor_format format = factor_format::float32;
+};
+
+/// A kernel with its grid, or else `{.product = …}`. An empty grid does nothing.
+struct launch {
+  kernel_request kernel{};
+  std::array<std::uint32_t, 3> blocks{1, 1, 1};  ///< The second and third are at most 65,535.
+  std::vector<std::uint64_t> arguments{};        ///< Each parameter of a kernel is a `u64`.
+  std::optional<library_product> product{};
+};
+
+/// Launches that have been compiled, and are replayed as one. It keeps its device alive, but not
+/// the memory that they use.
 class recording {
  public:
   virtual ~recording() = default;
