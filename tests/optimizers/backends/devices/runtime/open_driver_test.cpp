@@ -6,7 +6,6 @@
 #include <cmath>
 #include <cstdlib>
 #include <future>
-#include <numeric>
 #include <string>
 #include <vector>
 
@@ -34,7 +33,7 @@ std::vector<std::shared_ptr<device>> guarded_devices() {
 
 std::vector<float> counting(std::size_t count, float first = 0) {
   std::vector<float> values(count);
-  std::ranges::iota(values, first);
+  for (auto& one : values) one = first++;
   return values;
 }
 
@@ -201,7 +200,7 @@ TEST_CASE("the guards find a write out of bounds, and new memory is NaN" *
     std::vector<std::string> reports;
     const auto on = std::make_shared<support::guarded_device>(
         real, [&](const std::string& text) { reports.push_back(text); });
-    for (const auto [shift, count] : {std::pair{0U, 10U}, std::pair{0U, 11U}, std::pair{4U, 10U}}) {
+    for (const auto& [shift, count] : {std::pair{0U, 10U}, std::pair{0U, 11U}, std::pair{4U, 10U}}) {
       const auto values = on->allocate(40);
       CHECK(std::isnan(download_all<float>(*on, values->first(), 10).back()));
       on->run(std::array{add_one(values->first() - shift, count)});
