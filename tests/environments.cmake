@@ -1,8 +1,9 @@
 # In a test, `python3` is that of a virtual environment, which CTest makes first. There are few, so
 # that little is installed twice; a test has the one of its group. Included once all tests exist.
-set(environments newest pytorch programs)
+set(environments newest pytorch programs devices)
 set(groups_of_pytorch python pytorch shipped torch clusters life_cycle)
 set(groups_of_programs programs)
+set(groups_of_devices devices)
 
 # starling_give_environments(FOLDER): to the tests in that folder and below.
 function(starling_give_environments folder)

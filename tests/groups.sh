@@ -65,9 +65,9 @@ group torch 2 \
   '^optimizers/.*/(torch|models|gradient)/|/torch_test' \
   'libtorch-dev' \
   -DSTARLING_TORCH=ON
-group devices 1 \
-  '^(tests/)?optimizers/.*/(devices|kernels)/' \
-  'libclblast1 pocl-opencl-icd'
+group devices 15 \
+  '^(tests/)?optimizers/.*/(devices|kernels)/|^tests/(integration|support)/device' \
+  'libclblast1 pocl-opencl-icd oclgrind libclblast-dev opencl-c-headers'
 group formal 2 \
   '^(tests/formal|aggregation/secure|actors/core/round|messages/security)/' \
   ''

@@ -28,7 +28,9 @@ KERNEL(reverse, u64 values) {
 }
 #endif
 
-FUNCTION GLOBAL float4* first_in(MEMORY_PARAMETER, u64 table) { return AT(float4, *AT(u64, table)); }
+FUNCTION GLOBAL float4* first_in(MEMORY_PARAMETER, u64 table) {
+  return AT(float4, *AT(u64, table));
+}
 KERNEL(round_off, u64 table) {
   GLOBAL float4* RESTRICT at = first_in(MEMORY, table) + BLOCK_Z * THREADS_X + THREAD_X;
   const float4 v = *at;

@@ -1,7 +1,6 @@
 #include "optimizers/backends/devices/runtime/nvrtc_driver.hpp"
 
 #include <algorithm>
-#include <array>
 #include <format>
 #include <memory>
 #include <vector>
@@ -10,13 +9,6 @@
 #include "optimizers/backends/devices/runtime/nvidia_libraries_driver.hpp"
 
 namespace starling::optimizers::devices {
-
-namespace {
-
-constexpr std::array nvrtc_options{"--std=c++17",      "--fmad=false", "--prec-div=true",
-                                   "--prec-sqrt=true", "--ftz=false",  "--ptxas-options=-v"};
-
-}  // namespace
 
 void nvrtc_compiler::call(const auto& function, auto... arguments) const {
   if (const int status = function(arguments...); status != 0) {
@@ -27,7 +19,16 @@ void nvrtc_compiler::call(const auto& function, auto... arguments) const {
 
 nvrtc_compiler::nvrtc_compiler(target wanted)
     : nvrtc_{.library = load_nvidia_library("nvrtc", wanted.cuda_major, "nvidia-cuda-nvrtc")},
-      architecture_option_(std::format("--gpu-architecture=sm_{}", wanted.architecture)) {
+      options_{std::format("--gpu-architecture=sm_{}", wanted.architecture),
+               "--std=c++17",
+               "--fmad=false",
+               "--prec-div=true",
+               "--prec-sqrt=true",
+               "--ftz=false",
+               "--ptxas-options=-v"} {
+  call(nvrtc_.nvrtcVersion, &version_.first, &version_.second);
+  // From this version on it has a cache of its own in the driver, which would only repeat ours.
+  if (version_ >= std::pair{12, 9}) options_.emplace_back("--no-cache");
   int count = 0;
   call(nvrtc_.nvrtcGetNumSupportedArchs, &count);
   std::vector<int> known(static_cast<std::size_t>(count));
@@ -42,10 +43,7 @@ nvrtc_compiler::nvrtc_compiler(target wanted)
 }
 
 std::string nvrtc_compiler::description() const {
-  int major = 0;
-  int minor = 0;
-  call(nvrtc_.nvrtcVersion, &major, &minor);
-  return std::format("NVRTC {}.{} {} {}", major, minor, architecture_option_, nvrtc_options);
+  return std::format("NVRTC {} {}", version_, options_);
 }
 
 cubin nvrtc_compiler::compile(const kernel_request& request, const std::string& text) const {
@@ -61,8 +59,9 @@ cubin nvrtc_compiler::compile(const kernel_request& request, const std::string& 
     call(copy, program, bytes.data());
     return bytes;
   };
-  std::vector<const char*> options(nvrtc_options.begin(), nvrtc_options.end());
-  options.push_back(architecture_option_.c_str());
+  std::vector<const char*> options;
+  options.reserve(options_.size());
+  for (const auto& one : options_) options.push_back(one.c_str());
   const int status =
       nvrtc_.nvrtcCompileProgram(program, static_cast<int>(options.size()), options.data());
   auto log = read(nvrtc_.nvrtcGetProgramLogSize, nvrtc_.nvrtcGetProgramLog);

@@ -1,6 +1,8 @@
 #pragma once
 
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "optimizers/backends/devices/runtime/cuda_api_driver.hpp"
 #include "optimizers/backends/devices/runtime/device.hpp"
@@ -36,7 +38,8 @@ class nvrtc_compiler {
   void call(const auto& function, auto... arguments) const;
 
   nvrtc_api nvrtc_;
-  std::string architecture_option_;
+  std::vector<std::string> options_;
+  std::pair<int, int> version_;
 };
 
 }  // namespace starling::optimizers::devices

@@ -33,13 +33,22 @@ inline constexpr std::uint32_t cl_program_binaries = 0x1166;
 inline constexpr std::uint32_t cl_program_build_log = 0x1183;
 inline constexpr std::uint32_t cl_kernel_num_args = 0x1191;
 
+/// Prefers what the process has already: Oclgrind and profilers preload their own implementation.
+inline shared_library load_opencl() {
+  Dl_info loaded{};
+  const void* const known = ::dlsym(RTLD_DEFAULT, "clGetPlatformIDs");
+  const bool is_loaded = known != nullptr && ::dladdr(known, &loaded) != 0;
+  return load_library(is_loaded ? loaded.dli_fname : "libOpenCL.so.1",
+                      "install ocl-icd-libopencl1");
+}
+
 /// What is used of OpenCL 1.2.
 struct opencl_api {
   using size = std::size_t;
   using u32 = std::uint32_t;
   using u64 = std::uint64_t;
 
-  shared_library library = load_library("libOpenCL.so.1", "install ocl-icd-libopencl1");
+  shared_library library = load_opencl();
 
   STARLING_IMPORT(clGetPlatformIDs, int(u32, void**, u32*));
   STARLING_IMPORT(clGetDeviceIDs, int(void*, u64, u32, void**, u32*));

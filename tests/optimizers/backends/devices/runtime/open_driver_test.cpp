@@ -136,6 +136,21 @@ TEST_CASE("released memory is used again, and a lack of it does no harm" *
   }
 }
 
+TEST_CASE("a device's memory is filled in parts, and then used as one" *
+          doctest::test_suite("devices")) {
+  for (const auto& on : support::open_each_driver(support::test_kernel_files())) {
+    // The simulated GPU must give back the parts' chunks to make room.
+    constexpr std::size_t part = std::size_t{40} << 20U;
+    std::array parts{on->allocate(part), on->allocate(part)};
+    on->upload(std::as_bytes(std::span<const float>(counting(8))), parts[1]->first());
+    parts = {};
+    const auto whole = on->allocate(3 * part);
+    const auto last = whole->first() + (3 * part) - 32;
+    on->upload(std::as_bytes(std::span<const float>(counting(8, 5))), last);
+    CHECK(download_all<float>(*on, last, 8) == counting(8, 5));
+  }
+}
+
 TEST_CASE("threads share a device" * doctest::test_suite("devices")) {
   for (const auto& on : guarded_devices()) {
     const auto work = [&](std::uint32_t size) {
@@ -200,7 +215,8 @@ TEST_CASE("the guards find a write out of bounds, and new memory is NaN" *
     std::vector<std::string> reports;
     const auto on = std::make_shared<support::guarded_device>(
         real, [&](const std::string& text) { reports.push_back(text); });
-    for (const auto& [shift, count] : {std::pair{0U, 10U}, std::pair{0U, 11U}, std::pair{4U, 10U}}) {
+    for (const auto& [shift, count] :
+         {std::pair{0U, 10U}, std::pair{0U, 11U}, std::pair{4U, 10U}}) {
       const auto values = on->allocate(40);
       CHECK(std::isnan(download_all<float>(*on, values->first(), 10).back()));
       on->run(std::array{add_one(values->first() - shift, count)});
