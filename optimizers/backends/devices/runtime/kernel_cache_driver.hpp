@@ -18,6 +18,7 @@ class kernel_cache {
   /// `starling/kernels` below `XDG_CACHE_HOME` or ~/.cache; without either, empty: no cache.
   [[nodiscard]] static std::filesystem::path default_folder();
 
+  [[nodiscard]] bool has_folder() const { return !folder_.empty(); }
   [[nodiscard]] std::optional<std::string> find(std::string_view text) const;
   void store(std::string_view text, std::string_view binary) const;
 

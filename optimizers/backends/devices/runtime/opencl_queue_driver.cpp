@@ -124,7 +124,10 @@ std::string opencl_options(const opencl_api& cl, void* device, const device_fact
 /// OpenCL 1.2 has no pointers between buffers, so all memory is one buffer that grows by copying.
 class opencl_queue final : public device_queue {
  public:
-  explicit opencl_queue(std::size_t number) : device_(opencl_device_numbered(cl_, number)) {}
+  opencl_queue(std::size_t number, const std::optional<std::filesystem::path>& cache)
+      : device_(opencl_device_numbered(cl_, number)),
+        cache_(cache.value_or(facts_.is_processor ? "" : kernel_cache::default_folder()),
+               compiler_description()) {}
 
   [[nodiscard]] device_facts facts() const override { return facts_; }
 
@@ -235,6 +238,12 @@ class opencl_queue final : public device_queue {
     return true;
   }
 
+  [[nodiscard]] std::string compiler_description() const {
+    return std::format("{}\n{}\n{}\n{}", facts_.name,
+                       opencl_text(cl_.clGetDeviceInfo, device_, cl_device_version),
+                       opencl_text(cl_.clGetDeviceInfo, device_, cl_driver_version), options_);
+  }
+
   [[nodiscard]] bool build(const opencl_object& program) const {
     return cl_.clBuildProgram(program.get(), 1, &device_, options_.c_str(), nullptr, nullptr) == 0;
   }
@@ -261,6 +270,7 @@ class opencl_queue final : public device_queue {
       throw compilation_error(request, opencl_text(cl_.clGetProgramBuildInfo, program.get(),
                                                    device_, cl_program_build_log));
     }
+    if (!cache_.has_folder()) return program;
     std::size_t size = 0;
     cl_.clGetProgramInfo(program.get(), cl_program_binary_sizes, sizeof size, &size, nullptr);
     std::string binary(size, '\0');
@@ -288,11 +298,7 @@ class opencl_queue final : public device_queue {
   void* device_;
   device_facts facts_ = opencl_facts(cl_, device_);
   std::string options_ = opencl_options(cl_, device_, facts_);
-  kernel_cache cache_{
-      kernel_cache::default_folder(),
-      std::format("{}\n{}\n{}\n{}", facts_.name,
-                  opencl_text(cl_.clGetDeviceInfo, device_, cl_device_version),
-                  opencl_text(cl_.clGetDeviceInfo, device_, cl_driver_version), options_)};
+  kernel_cache cache_;
   opencl_object context_ = create_opencl(cl_.clCreateContext, cl_.clReleaseContext, nullptr, 1U,
                                          &device_, nullptr, nullptr);
   opencl_object queue_ = create_opencl(cl_.clCreateCommandQueue, cl_.clReleaseCommandQueue,
@@ -305,8 +311,9 @@ class opencl_queue final : public device_queue {
 
 }  // namespace
 
-std::unique_ptr<device_queue> open_opencl_queue(std::size_t number) {
-  return std::make_unique<opencl_queue>(number);
+std::unique_ptr<device_queue> open_opencl_queue(std::size_t number,
+                                                const std::optional<std::filesystem::path>& cache) {
+  return std::make_unique<opencl_queue>(number, cache);
 }
 
 }  // namespace starling::optimizers::devices

@@ -10,8 +10,10 @@
 #include <vector>
 
 #include "optimizers/backends/devices/runtime/device_tensor.hpp"
+#include "optimizers/backends/devices/runtime/opencl_queue_driver.hpp"
 #include "tests/support/device_kernels.hpp"
 #include "tests/support/devices.hpp"
+#include "tests/support/scratch_folder.hpp"
 
 namespace {
 
@@ -190,6 +192,26 @@ TEST_CASE("a tensor on a device is downloaded once, when it is read" *
     CHECK(made == there);
     CHECK(on->usage().tensors_downloaded == 1);
   }
+}
+
+TEST_CASE("OpenCL runs a cached binary, and replaces a damaged one" *
+          doctest::test_suite("devices")) {
+  if (real_devices().front()->facts().driver != driver_kind::opencl) return;
+  const support::scratch_folder folder;
+  const auto entry_after_run = [&] {
+    const auto on =
+        make_queued_device(open_opencl_queue(0, folder.path()), support::test_kernel_files());
+    const auto values = upload_all(*on, counting(9));
+    on->run(std::array{add_one(values->first(), 9)});
+    CHECK(download_all<float>(*on, values->first(), 9) == counting(9, 1));
+    return std::filesystem::directory_iterator(folder.path())->path();
+  };
+  const auto entry = entry_after_run();
+  const std::filesystem::file_time_type long_ago = last_write_time(entry) - std::chrono::hours(1);
+  last_write_time(entry, long_ago);
+  CHECK((last_write_time(entry_after_run()) == long_ago));
+  folder.write(entry.filename(), "damaged");
+  CHECK(file_size(entry_after_run()) > 100);
 }
 
 TEST_CASE("a wrong number or kernel is named" * doctest::test_suite("devices")) {
