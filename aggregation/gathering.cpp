@@ -95,6 +95,14 @@ std::vector<double> mixed_distances(std::span<const double> coefficients, std::s
   return mixed;
 }
 
+/// The device of the first contribution that is on one.
+row_matrix::device_pointer device_of(std::span<const messages::contribution> contributions) {
+  for (const auto& one : contributions) {
+    if (auto device = messages::arithmetic_of(one.parameters)) return device;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 gathering::gathering(std::span<const messages::contribution> contributions,
@@ -103,7 +111,7 @@ gathering::gathering(std::span<const messages::contribution> contributions,
       context_(&context),
       asked_(context.counted),
       byzantine_(context.byzantine),
-      matrix_(all_.empty() ? 0 : all_.front().parameters.size(), threads()) {
+      matrix_(all_.empty() ? 0 : all_.front().parameters.size(), threads(), device_of(all_)) {
   if (asked_ != nullptr) asked_->shares.clear();
   sift();
 }
@@ -162,14 +170,16 @@ std::vector<double> gathering::weights() const {
 }
 
 messages::tensor gathering::row(std::size_t i) const {
-  if (!matrix_.is_mixed()) return all_[finite_[i]].parameters;
+  if (!matrix_.is_mixed()) {
+    return matrix_.device() ? matrix_.on_device()[i] : all_[finite_[i]].parameters;
+  }
   std::vector<double> chosen(size());
   chosen[i] = 1;
   return mean(chosen);
 }
 
 row_matrix gathering::matrix_of(std::vector<messages::tensor> others) const {
-  return {std::move(others), threads()};
+  return {std::move(others), threads(), matrix_.device()};
 }
 
 kernels::rows gathering::rows(std::span<const std::size_t> chosen) const {

@@ -43,7 +43,10 @@ struct round_context {
 /// coordinates reads the rows block by block. Squared distances and norms are in double; they are
 /// computed when they are first asked for. Refers to the contributions, which outlive it.
 ///
-/// Memory: O(n² + m n) besides the contributions.
+/// If a contribution is on a device, all arithmetic is done there, with the same bits.
+///
+/// Memory: O(n² + m n) besides the contributions. A device also holds the mixed rows, once a rule
+/// needs more than their mean, and the rows at length 1 while it takes cosines.
 class gathering {
  public:
   gathering(std::span<const messages::contribution> contributions, const round_context& context);
@@ -88,7 +91,8 @@ class gathering {
   [[nodiscard]] const row_matrix& matrix() const { return matrix_; }
   /// The same arithmetic on other rows, such as a rule's own state.
   [[nodiscard]] row_matrix matrix_of(std::vector<messages::tensor> others) const;
-  /// The rows' floats, for a custom rule with a kernel of its own.
+  /// The rows' floats, for a custom rule with a kernel of its own. Those on a device are
+  /// downloaded, so make the first call before any work is handed to `threads`.
   [[nodiscard]] const kernels::rows& rows() const { return matrix_.floats(); }
   /// Some of the rows, in the order given.
   [[nodiscard]] kernels::rows rows(std::span<const std::size_t> chosen) const;

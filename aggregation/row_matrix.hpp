@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <span>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "aggregation/kernels/rows.hpp"
 #include "aggregation/kernels/squared_distances.hpp"
 #include "aggregation/kernels/workers.hpp"
+#include "messages/types/device_arithmetic.hpp"
 #include "messages/types/tensor.hpp"
 
 namespace starling::aggregation {
@@ -24,18 +26,27 @@ using kernels::sign_counts;
 /// Arguments and results are tensors, or a few numbers for each row or pair of rows, so a caller
 /// does not depend on where the floats are. An empty origin or point is zero. Hosts compare hashes
 /// of the results: the precision and the order of each sum are part of the interface.
+///
+/// A matrix on a device uploads the rows and arguments that are elsewhere, and its results are on
+/// that device. It holds its mixtures as a whole once it has needed them, and is for one thread.
 class row_matrix {
  public:
-  /// Has no rows yet. `threads` outlives it.
-  row_matrix(std::size_t dimension, const kernels::workers& threads);
-  /// Owns `rows`, of which there is at least one.
-  row_matrix(std::vector<messages::tensor> rows, const kernels::workers& threads);
+  using device_pointer = std::shared_ptr<const messages::device_arithmetic>;
+
+  /// Has no rows yet. `threads` outlives it. Without a device it computes on the processor.
+  row_matrix(std::size_t dimension, const kernels::workers& threads, device_pointer device = {});
+  /// Owns `rows`, of which there is at least one. Without a device it takes that of a row, if any.
+  row_matrix(std::vector<messages::tensor> rows, const kernels::workers& threads,
+             device_pointer device = {});
 
   [[nodiscard]] std::size_t size() const { return rows_.count(); }  ///< m.
   [[nodiscard]] std::size_t dimension() const { return rows_.size; }
   [[nodiscard]] bool is_mixed() const { return !mixing_.empty(); }
-  /// The rows in the processor's memory.
-  [[nodiscard]] const kernels::rows& floats() const { return rows_; }
+  [[nodiscard]] const device_pointer& device() const { return device_; }
+  /// The stored rows of a matrix on a device; else none.
+  [[nodiscard]] std::span<const messages::tensor> on_device() const { return on_device_; }
+  /// The rows in the processor's memory. Those on a device are downloaded.
+  [[nodiscard]] const kernels::rows& floats() const;
 
   void reserve(std::size_t rows) { rows_.stored.reserve(rows); }
   /// Adds a row, which outlives the matrix. A row of float64 is counted, but cannot be read.
@@ -121,13 +132,24 @@ class row_matrix {
                                                          rank_range around, std::size_t keep) const;
 
  private:
+  struct sampled_columns;
+
+  void store(const messages::tensor& row);
   void set_mixing(std::vector<double> mixing);
   [[nodiscard]] row_matrix materialised() const;
   [[nodiscard]] std::size_t stored_before_origin() const;
+  [[nodiscard]] std::span<const messages::tensor> device_rows() const;
+  [[nodiscard]] messages::tensor device_mean(std::span<const messages::tensor> rows,
+                                             std::span<const double> weights, double total) const;
+  [[nodiscard]] sampled_columns sample(std::span<const std::size_t> chosen,
+                                       const messages::tensor& origin) const;
 
   const kernels::workers* threads_;
+  device_pointer device_;
   std::vector<messages::tensor> owned_;  // keeps alive the rows that nobody else does
-  kernels::rows rows_;                   // stored: the rows, then the origin once rows shrink
+  std::vector<messages::tensor> on_device_;  // as rows_.stored, which is null until `floats`
+  mutable std::vector<messages::tensor> mixed_on_device_;  // m, or empty until they are needed
+  mutable kernels::rows rows_;           // stored: the rows, then the origin once rows shrink
   std::vector<double> mixing_;           // as rows_.mixing, in double; empty: nothing mixed
   bool origin_stored_ = false;
 };

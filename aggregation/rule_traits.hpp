@@ -30,6 +30,8 @@ struct rule_traits {
   bool centres_on_trusted = false;  ///< It keeps the updates that are nearest to the trusted one.
   kept_models keeps = kept_models::none;
   mark_use marks = mark_use::ignored;
+  /// A device needs doubles for it. Change marks, pre-steps and detectors always need them.
+  bool needs_doubles = true;
 };
 
 }  // namespace starling::aggregation

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "aggregation/kernels/squared_distances.hpp"
 
@@ -22,10 +23,9 @@ class unit_strips {
       : reader_(vectors),
         origin_(origin),
         strip_(vectors.count() * strip_columns),
-        columns_(vectors.size) {
+        columns_(vectors.size),
+        scales_(unit_scales(squared_lengths.first(vectors.count()))) {
     for (std::size_t i = 0; i < vectors.count(); ++i) {
-      const double length = std::sqrt(squared_lengths[i]);
-      scales_.push_back(length > 0 ? 1 / length : 0.0);
       units_.stored.push_back(strip_.data() + i * strip_columns);
     }
   }
@@ -52,14 +52,21 @@ class unit_strips {
   rows units_;
 };
 
+std::size_t strips_of(const rows& vectors) {
+  return (vectors.size + strip_columns - 1) / strip_columns;
+}
+
+std::size_t spans_of(const rows& vectors, std::size_t numbers) {
+  return std::min(std::clamp<std::size_t>(parts_max / numbers, 1, spans_max), strips_of(vectors));
+}
+
 /// The sum over all strips of the numbers that `measure` finds in one.
 template <class Measure>
 std::vector<double> summed(const rows& vectors, std::span<const float> origin,
                            std::span<const double> squared_lengths, const workers& threads,
                            std::size_t numbers, const Measure& measure) {
-  const std::size_t strips = (vectors.size + strip_columns - 1) / strip_columns;
-  const std::size_t most = std::clamp<std::size_t>(parts_max / numbers, 1, spans_max);
-  const std::size_t spans = std::min(most, strips);
+  const std::size_t strips = strips_of(vectors);
+  const std::size_t spans = spans_of(vectors, numbers);
   std::vector<double> parts(spans * numbers);
   threads.each(spans, [&](std::size_t span) {
     unit_strips units(vectors, origin, squared_lengths);
@@ -85,12 +92,7 @@ std::vector<double> cosines(const rows& vectors, std::span<const float> origin,
   const std::size_t m = vectors.count();
   auto all = summed(vectors, origin, squared_lengths, threads, m * m,
                     [](const rows& units) { return squared_distances(units, alone); });
-  for (std::size_t i = 0; i < m; ++i) {
-    for (std::size_t j = 0; j < m; ++j) {
-      all[i * m + j] = cosine(all[i * m + j], squared_lengths[i], squared_lengths[j]);
-    }
-  }
-  return all;
+  return to_cosines(std::move(all), squared_lengths);
 }
 
 std::vector<double> cosines_with(std::size_t reference, const rows& vectors,
@@ -101,10 +103,50 @@ std::vector<double> cosines_with(std::size_t reference, const rows& vectors,
                       const std::span<const float> point(units.stored[reference], units.size);
                       return squared_distances_to(units, point, alone);
                     });
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    all[i] = cosine(all[i], squared_lengths[i], squared_lengths[reference]);
+  return to_cosines_with(reference, std::move(all), squared_lengths);
+}
+
+std::vector<double> unit_scales(std::span<const double> squared_lengths) {
+  std::vector<double> scales;
+  for (const double square : squared_lengths) {
+    const double length = std::sqrt(square);
+    scales.push_back(length > 0 ? 1 / length : 0.0);
   }
-  return all;
+  return scales;
+}
+
+sum_order order_of_cosines(const rows& vectors) {
+  static_assert(strip_columns <= chunk_columns, "the blocks of a strip are summed as one part");
+  const std::size_t blocks = (vectors.size + distance_block_columns - 1) / distance_block_columns;
+  const std::size_t spans = spans_of(vectors, vectors.count() * vectors.count());
+  return {runs_of(distance_block_columns, vectors.size),
+          runs_of(strip_columns / distance_block_columns, blocks),
+          equal_parts(spans, strips_of(vectors)),
+          {0, spans}};
+}
+
+sum_order order_of_cosines_with(const rows& vectors) {
+  const std::size_t spans = spans_of(vectors, vectors.count());
+  return {runs_of(strip_columns, vectors.size), equal_parts(spans, strips_of(vectors)), {0, spans}};
+}
+
+std::vector<double> to_cosines(std::vector<double> distances,
+                               std::span<const double> squared_lengths) {
+  const std::size_t m = squared_lengths.size();
+  for (std::size_t i = 0; i < m; ++i) {
+    for (std::size_t j = 0; j < m; ++j) {
+      distances[i * m + j] = cosine(distances[i * m + j], squared_lengths[i], squared_lengths[j]);
+    }
+  }
+  return distances;
+}
+
+std::vector<double> to_cosines_with(std::size_t reference, std::vector<double> distances,
+                                    std::span<const double> squared_lengths) {
+  for (std::size_t i = 0; i < distances.size(); ++i) {
+    distances[i] = cosine(distances[i], squared_lengths[i], squared_lengths[reference]);
+  }
+  return distances;
 }
 
 }  // namespace starling::aggregation::kernels

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "aggregation/kernels/rows.hpp"
+#include "aggregation/kernels/sum_order.hpp"
 #include "aggregation/kernels/workers.hpp"
 
 namespace starling::aggregation::kernels {
@@ -23,5 +24,17 @@ std::vector<double> cosines(const rows& vectors, std::span<const float> origin,
 std::vector<double> cosines_with(std::size_t reference, const rows& vectors,
                                  std::span<const float> origin,
                                  std::span<const double> squared_lengths, const workers& threads);
+
+// The steps of both, for a device: scale the vectors, sum their distances, and convert those.
+
+/// What brings each vector to length 1.
+std::vector<double> unit_scales(std::span<const double> squared_lengths);
+sum_order order_of_cosines(const rows& vectors);
+sum_order order_of_cosines_with(const rows& vectors);
+/// Of the squared distances between the scaled vectors.
+std::vector<double> to_cosines(std::vector<double> distances,
+                               std::span<const double> squared_lengths);
+std::vector<double> to_cosines_with(std::size_t reference, std::vector<double> distances,
+                                    std::span<const double> squared_lengths);
 
 }  // namespace starling::aggregation::kernels

@@ -16,8 +16,8 @@
 #ifndef STARLING_DISTANCE_TILES
 #define STARLING_DISTANCE_TILES
 namespace starling::aggregation::kernels {
-constexpr std::size_t block_columns = 512;  // in double, 50 rows of them stay in L2
-constexpr std::size_t tile_rows = 4;        // 4 × 2 pairs have their sums in registers
+constexpr std::size_t block_columns = distance_block_columns;
+constexpr std::size_t tile_rows = 4;  // 4 × 2 pairs have their sums in registers
 constexpr std::size_t tile_columns = 2;
 template <class Number>
 constexpr std::size_t columns_of = block_columns * sizeof(double) / sizeof(Number);
@@ -281,6 +281,29 @@ std::vector<double> squared_distances_to(const rows& all, std::span<const float>
   each_chunk(threads, all.size,
              [&](std::size_t begin, std::size_t columns) { distances.add(point, begin, columns); });
   return distances.total();
+}
+
+sum_order order_of_pairs(const rows& all, messages::precision of) {
+  const std::size_t width =
+      of == messages::precision::float32 ? columns_of<float> : columns_of<double>;
+  const std::size_t parts = triangles(all.count(), all.size);
+  const auto blocks = equal_parts(parts, (all.size + block_columns - 1) / block_columns);
+  sum_order order{{0}, {0}, {0, parts}};
+  for (std::size_t part = 0; part < parts; ++part) {
+    const std::size_t end = std::min(blocks[part + 1] * block_columns, all.size);
+    while (order[0].back() < end) order[0].push_back(std::min(order[0].back() + width, end));
+    order[1].push_back(order[0].size() - 1);
+  }
+  return order;
+}
+
+sum_order order_to_point(const rows& all) {
+  const std::size_t chunks = (all.size + chunk_columns - 1) / chunk_columns;
+  if (all.mixing.empty()) return {runs_of(chunk_columns, all.size), {0, chunks}};
+  const std::size_t blocks = (all.size + block_columns - 1) / block_columns;
+  return {runs_of(block_columns, all.size),
+          runs_of(chunk_columns / block_columns, blocks),
+          {0, chunks}};
 }
 
 chunked_distances::chunked_distances(const rows& all)

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "aggregation/kernels/rows.hpp"
+#include "aggregation/kernels/sum_order.hpp"
 #include "aggregation/kernels/workers.hpp"
 
 namespace starling::aggregation::kernels {
@@ -28,7 +29,14 @@ inline constexpr double estimate_error_max = 5e-6;  // 71 roundings
 std::vector<double> squared_distances_to(const rows& all, std::span<const float> point,
                                          const workers& threads);
 
-/// The same, summed by whoever goes through the chunks of columns itself.
+/// Columns of which each pair's sum in double is taken apart. 50 rows of them stay in L2.
+inline constexpr std::size_t distance_block_columns = 512;
+/// The order of `squared_distances` for float64, and that of the estimate for float32; d > 0.
+sum_order order_of_pairs(const rows& all, messages::precision of);
+/// The order of `squared_distances_to`; d > 0.
+sum_order order_to_point(const rows& all);
+
+/// `squared_distances_to`, summed by whoever goes through the chunks of columns itself.
 class chunked_distances {
  public:
   explicit chunked_distances(const rows& all);

@@ -124,6 +124,17 @@ bool subset_sums::pays(const rows& from) {
   return fours_of(from) * (subsets + from.count()) < terms;
 }
 
+messages::device_arithmetic::mixture mixture_of(const rows& from) {
+  messages::device_arithmetic::mixture how{.coefficients = from.mixing,
+                                           .scales = std::vector(from.count(), 1.0F),
+                                           .group = from.stored.size()};
+  if (!subset_sums::pays(from)) return how;
+  how.group = together;
+  for (std::size_t i = 0; i < from.count(); ++i) how.scales[i] = scale_of(coefficients(from, i));
+  for (float& c : how.coefficients) c = c != 0 ? 1.0F : 0.0F;
+  return how;
+}
+
 subset_sums::subset_sums(const rows& from)
     : from_(&from), table_(fours_of(from) * subsets * few_columns) {
   const std::size_t fours = fours_of(from);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "aggregation/kernels/rows.hpp"
+#include "messages/types/device_arithmetic.hpp"
 
 namespace starling::aggregation::kernels {
 
@@ -35,5 +36,8 @@ class subset_sums {
   std::vector<float> rest_;  // the last columns, fewer than a few, and what they are mixed to
   std::vector<float> rest_mixed_;
 };
+
+/// How `column_reader` sums these mixed rows, by subsets or term by term, for a device.
+messages::device_arithmetic::mixture mixture_of(const rows& from);
 
 }  // namespace starling::aggregation::kernels

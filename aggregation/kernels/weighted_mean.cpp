@@ -97,27 +97,12 @@ namespace {
 /// Rows that have weight, and what they are multiplied by.
 class weighing {
  public:
-  weighing(std::span<const float* const> rows, std::span<const double> weights, double total) {
-    std::vector<double> positive;
-    positive.reserve(rows.size());
+  weighing(std::span<const float* const> rows, std::span<const double> weights, double total)
+      : scaled_(factors_of(weights.first(rows.size()), total)) {
     rows_.reserve(rows.size());
-    scaled_.reserve(rows.size());
     for (std::size_t i = 0; i < rows.size(); ++i) {
-      if (!(weights[i] > 0)) continue;
-      rows_.push_back(rows[i]);
-      positive.push_back(weights[i]);
+      if (weights[i] > 0) rows_.push_back(rows[i]);
     }
-    if (rows_.empty()) return;
-    const double sum = std::accumulate(positive.begin(), positive.end(), 0.0);
-    const double zeros = std::max(0.0, total - sum);
-    const double largest = std::max(zeros, *std::max_element(positive.begin(), positive.end()));
-    const double scale = static_cast<double>(headroom(rows_.size() + 1)) / largest;
-    double divisor = zeros * scale;
-    for (const double weight : positive) {
-      scaled_.push_back(static_cast<float>(weight * scale));
-      divisor += static_cast<double>(scaled_.back());  // rounding does not bias the mean
-    }
-    divisor_ = static_cast<float>(divisor);
   }
 
   void mean(std::size_t begin, std::size_t columns, float* out) const {
@@ -126,16 +111,38 @@ class weighing {
       return;
     }
     HWY_DYNAMIC_DISPATCH(mean_of_rows)
-    (rows_.data(), scaled_.data(), rows_.size(), divisor_, begin, begin + columns, out);
+    (rows_.data(), scaled_.factors.data(), rows_.size(), scaled_.divisor, begin, begin + columns,
+     out);
   }
 
  private:
   std::vector<const float*> rows_;
-  std::vector<float> scaled_;
-  float divisor_ = 1;
+  mean_factors scaled_;
 };
 
 }  // namespace
+
+mean_factors factors_of(std::span<const double> weights, double total) {
+  std::vector<double> positive;
+  positive.reserve(weights.size());
+  for (const double weight : weights) {
+    if (weight > 0) positive.push_back(weight);
+  }
+  mean_factors out;
+  if (positive.empty()) return out;
+  const double sum = std::accumulate(positive.begin(), positive.end(), 0.0);
+  const double zeros = std::max(0.0, total - sum);
+  const double largest = std::max(zeros, *std::max_element(positive.begin(), positive.end()));
+  const double scale = static_cast<double>(headroom(positive.size() + 1)) / largest;
+  double divisor = zeros * scale;
+  out.factors.reserve(positive.size());
+  for (const double weight : positive) {
+    out.factors.push_back(static_cast<float>(weight * scale));
+    divisor += static_cast<double>(out.factors.back());  // rounding does not bias the mean
+  }
+  out.divisor = static_cast<float>(divisor);
+  return out;
+}
 
 void weighted_mean(std::span<const float* const> rows, std::span<const double> weights,
                    double total, std::span<float> out, const workers& threads) {

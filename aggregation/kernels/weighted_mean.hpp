@@ -9,6 +9,13 @@
 
 namespace starling::aggregation::kernels {
 
+/// The float32 that stand for the positive weights of a mean, and for its total.
+struct mean_factors {
+  std::vector<float> factors;  ///< So small that no sum of finite rows overflows.
+  float divisor = 1;
+};
+mean_factors factors_of(std::span<const double> weights, double total);
+
 /// out[k] = Σ weights[i] · rows[i][k] / total, added in the order of the rows; rows without weight
 /// are not read. `total` ≥ Σ weights[i]: what is more weighs zeros. Of up to 8 rows `out` may be
 /// one.

@@ -18,7 +18,9 @@ namespace starling::aggregation {
 class best : public rule {
  public:
   [[nodiscard]] std::string_view name() const override { return "best"; }
-  [[nodiscard]] rule_traits traits() const override { return {.uses_byzantine = false}; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.uses_byzantine = false, .needs_doubles = false};
+  }
   [[nodiscard]] std::size_t contributions_min(std::size_t /*byzantine*/) const override {
     return 1;
   }

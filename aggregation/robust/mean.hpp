@@ -22,7 +22,8 @@ class mean : public rule {
     return {.unbounded = true,
             .uses_byzantine = false,
             .is_plain_mean = true,
-            .marks = mark_use::averaged};
+            .marks = mark_use::averaged,
+            .needs_doubles = false};
   }
   [[nodiscard]] bool uses_weights() const override { return true; }
   [[nodiscard]] std::size_t contributions_min(std::size_t /*byzantine*/) const override {

@@ -69,7 +69,8 @@ class device_arithmetic {
   /// As the function `with_range`.
   [[nodiscard]] virtual tensor with_range(const tensor& whole, std::size_t at, const tensor& from,
                                           std::size_t first, std::size_t count) const = 0;
-  /// Returns the next point, and replaces the moments that the rule has. An empty one is zero.
+  /// Returns the next point, and replaces the moments that the rule has. One of another size is
+  /// zero.
   [[nodiscard]] virtual tensor stepped(const moment_step& step, const tensor& present,
                                        const tensor& target, tensor& first,
                                        tensor& second) const = 0;

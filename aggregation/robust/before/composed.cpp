@@ -50,6 +50,7 @@ messages::result<messages::combination, rule_error> composed::decide(gathering& 
 rule_traits composed::traits() const {
   auto all = last_->traits();
   all.is_plain_mean = all.is_plain_mean && before_.empty();
+  all.needs_doubles = all.needs_doubles || !before_.empty();
   for (auto step = before_.rbegin(); step != before_.rend(); ++step) (*step)->adjust(all);
   return all;
 }

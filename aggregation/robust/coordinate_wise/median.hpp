@@ -18,7 +18,7 @@ class median : public rule {
  public:
   [[nodiscard]] std::string_view name() const override { return "median"; }
   [[nodiscard]] rule_traits traits() const override {
-    return {.updates_to_compare = 3, .marks = mark_use::ranked};
+    return {.updates_to_compare = 3, .marks = mark_use::ranked, .needs_doubles = false};
   }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;

@@ -18,7 +18,10 @@ class trimmed_mean : public rule {
  public:
   [[nodiscard]] std::string_view name() const override { return "trimmed_mean"; }
   [[nodiscard]] rule_traits traits() const override {
-    return {.updates_to_compare = 3, .needs_byzantine = true, .marks = mark_use::ranked};
+    return {.updates_to_compare = 3,
+            .needs_byzantine = true,
+            .marks = mark_use::ranked,
+            .needs_doubles = false};
   }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;

@@ -24,6 +24,7 @@ struct server_memory {
 };
 
 /// Makes the next model of the present one and what was believed. Pure and thread-safe.
+/// The built-in steps run on a device, with the same bits, if either tensor is on one.
 class server_step {
  public:
   struct inputs {

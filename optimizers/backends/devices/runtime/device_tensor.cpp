@@ -19,6 +19,9 @@ class tensor_storage final : public messages::device_storage {
     device_->download(first_, std::as_writable_bytes(to));
     device_->count_tensor_download();
   }
+  [[nodiscard]] std::shared_ptr<const messages::device_arithmetic> arithmetic() const override {
+    return arithmetic_on(device_);
+  }
 
  private:
   std::shared_ptr<device> device_;

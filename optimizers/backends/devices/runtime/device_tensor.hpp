@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 
 #include "messages/types/tensor.hpp"
@@ -21,5 +22,9 @@ namespace starling::optimizers::devices {
 
 /// Of a tensor on a device, while it lives unchanged; 0 of an empty one.
 [[nodiscard]] address address_of(const messages::tensor& values);
+
+/// What `messages::arithmetic_of` gives for a tensor on that device. It is defined in `../rules/`.
+[[nodiscard]] std::shared_ptr<const messages::device_arithmetic> arithmetic_on(
+    std::shared_ptr<device> on);
 
 }  // namespace starling::optimizers::devices
