@@ -11,6 +11,7 @@
 #include "optimizers/core/layers/example_gradients.hpp"
 #include "optimizers/core/machine/workspace.hpp"
 #include "optimizers/core/models/clipped_sum.hpp"
+#include "optimizers/core/models/model_description.hpp"
 
 namespace starling::optimizers {
 
@@ -274,6 +275,17 @@ std::vector<float> network::next(std::span<const float> parameters,
 std::vector<parameter_block> network::layout() const {
   auto all = layers_.layout();
   for (auto& block : all) block.name = "layers." + block.name;
+  return all;
+}
+
+std::optional<model_description> network::describe() const {
+  model_description all{.layers = std::get<layer_kind::chain>(layers_.describe().kind),
+                        .features = features(),
+                        .places = places_,
+                        .outputs = outputs_,
+                        .loss = loss_,
+                        .seed_of = seed_of};
+  for (const auto& block : layout()) all.blocks.push_back({block});
   return all;
 }
 

@@ -43,6 +43,7 @@ class network final : public model, public predictor {
                                                        const batch& examples) const override;
   [[nodiscard]] std::size_t targets_per_example() const override { return places_; }
   [[nodiscard]] std::vector<parameter_block> layout() const override;
+  [[nodiscard]] std::optional<model_description> describe() const override;
 
   /// Of a text: how likely each token is to come next. The last places of `tokens` count.
   [[nodiscard]] std::vector<float> next(std::span<const float> parameters,

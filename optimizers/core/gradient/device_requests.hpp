@@ -54,6 +54,8 @@ struct training_request {
   messages::tensor correction{};  ///< Is added to each gradient, as by `tilted_model`; or empty.
   std::uint64_t seed = 0;         ///< Of this node and round, for dropout.
   float pull = 0;  ///< With a `correction`: so many times the parameters are added as well (Ditto).
+  /// For comparisons with the processor: by micro-batch, the seeds that replace those from `seed`.
+  std::vector<std::uint64_t> given_seeds{};
 };
 
 struct training_answer {
@@ -83,6 +85,11 @@ class device_model {
   /// What the last layer says. Shape: examples × its outputs.
   [[nodiscard]] virtual std::vector<float> outputs(const messages::tensor& parameters,
                                                    std::span<const float> inputs) = 0;
+
+  /// Into how many parts it divides a step's examples, as `stepping_model` does.
+  [[nodiscard]] virtual std::size_t micro_batches() const { return 1; }
+  /// Whether training rounds the factors of products to TF32 or bfloat16.
+  [[nodiscard]] virtual bool rounds_factors() const { return false; }
 };
 
 }  // namespace starling::optimizers

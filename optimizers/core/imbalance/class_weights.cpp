@@ -6,6 +6,7 @@
 
 #include "optimizers/core/imbalance/forwarding_model.hpp"
 #include "optimizers/core/models/mlp.hpp"
+#include "optimizers/core/models/model_description.hpp"
 #include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
@@ -32,6 +33,11 @@ class weighted_in_loss final : public forwarding_model {
   [[nodiscard]] bool add_clipped(std::span<const float> parameters, const batch& examples,
                                  const clipping& how, std::span<float> sum) const override {
     return inner().add_clipped(parameters, weighted(examples), how, sum);
+  }
+  [[nodiscard]] std::optional<model_description> describe() const override {
+    auto all = inner().describe();
+    if (all) all->class_weights = weights_;
+    return all;
   }
 
  private:
@@ -72,6 +78,13 @@ class weighted_by_group final : public forwarding_model {
     const double loss = gradient(from, examples, slope);
     for (std::size_t i = 0; i < slope.size(); ++i) to[i] = from[i] - learning_rate * slope[i];
     return loss;
+  }
+  /// A description weighs each place of a text by its own target, which this does not.
+  [[nodiscard]] std::optional<model_description> describe() const override {
+    auto all = inner().describe();
+    if (!all || all->places > 1 || !all->class_weights.empty()) return std::nullopt;
+    all->class_weights = weights_;
+    return all;
   }
 
  private:

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "optimizers/core/imbalance/forwarding_model.hpp"
+#include "optimizers/core/models/model_description.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -42,6 +43,12 @@ class thresholded_model final : public forwarding_model {
     }
     out.accuracy = static_cast<double>(right) / static_cast<double>(predicted.size());
     return out;
+  }
+
+  [[nodiscard]] std::optional<model_description> describe() const override {
+    auto all = inner().describe();
+    if (all) all->threshold = threshold_;
+    return all;
   }
 
  private:

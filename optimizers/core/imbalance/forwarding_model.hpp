@@ -61,7 +61,7 @@ class forwarding_model : public model, public predictor {
   }
 
  protected:
-  /// `add_clipped` is not forwarded, since that would bypass a derived class's `gradient`.
+  /// `add_clipped` and `describe` are not forwarded: they would bypass a derived `gradient`.
   [[nodiscard]] const model& inner() const { return *inner_; }
 
  private:

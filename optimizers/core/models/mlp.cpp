@@ -7,6 +7,7 @@
 
 #include "optimizers/core/kernels/blas.hpp"
 #include "optimizers/core/layers/example_gradients.hpp"
+#include "optimizers/core/models/model_description.hpp"
 
 namespace starling::optimizers {
 
@@ -243,6 +244,24 @@ std::vector<parameter_block> mlp::layout() const {
     blocks.push_back({name + ".bias", l.bias, {l.outputs}});
   }
   return blocks;
+}
+
+std::optional<model_description> mlp::describe() const {
+  model_description all{
+      .layers = {}, .features = features(), .outputs = layers_.back().outputs, .loss = loss_};
+  auto& parts = all.layers.parts;
+  for (const layer& l : layers_) {
+    parts.push_back({.description = {layer_kind::dense{.inputs = l.inputs, .units = l.outputs}},
+                     .offset = l.weight});
+    if (&l == &layers_.back()) break;
+    const layer_shape shape{.channels = l.outputs};
+    parts.push_back({.description = {layer_kind::tanh{shape}}, .offset = l.bias + l.outputs});
+    if (hidden_ == starling::model::activation::relu) {
+      parts.back().description.kind = layer_kind::relu{shape};
+    }
+  }
+  for (const auto& block : layout()) all.blocks.push_back({block});
+  return all;
 }
 
 }  // namespace starling::optimizers

@@ -43,6 +43,7 @@ class mlp final : public model, public predictor {
   [[nodiscard]] std::vector<float> probabilities(std::span<const float> parameters,
                                                  const batch& examples) const override;
   [[nodiscard]] std::vector<parameter_block> layout() const override;
+  [[nodiscard]] std::optional<model_description> describe() const override;
   [[nodiscard]] starling::model::activation hidden() const { return hidden_; }
 
  private:

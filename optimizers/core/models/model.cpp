@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "optimizers/core/machine/workspace.hpp"
+#include "optimizers/core/models/model_description.hpp"
 
 namespace starling::optimizers {
 
@@ -24,6 +25,10 @@ double model::descend_from(std::span<const float> from, std::span<float> to, con
 
 std::vector<parameter_block> model::layout() const {
   return {{.name = "parameters", .offset = 0, .shape = {dimension()}}};
+}
+
+std::optional<model_description> model::describe() const {
+  return std::nullopt;
 }
 
 }  // namespace starling::optimizers

@@ -16,6 +16,8 @@
 
 namespace starling::optimizers {
 
+struct model_description;
+
 /// Some examples, contiguous.
 struct batch {
   std::span<const float> inputs;   ///< Shape: size × features, one example after the other.
@@ -59,6 +61,8 @@ class model {
                                             const batch& examples) const = 0;
   /// The blocks that cover the d parameters, in order; one block unless a model knows better.
   [[nodiscard]] virtual std::vector<parameter_block> layout() const;
+  /// For a device. Nothing if only its own methods can compute it, as with a user's model.
+  [[nodiscard]] virtual std::optional<model_description> describe() const;
   /// Adds each example's gradient, clipped, to `sum` (d). Returns false, with `sum` unchanged, if
   /// the model has no way of its own: `add_clipped_sum` then takes one example at a time.
   [[nodiscard]] virtual bool add_clipped(std::span<const float> /*parameters*/,

@@ -5,6 +5,7 @@
 
 #include "optimizers/core/machine/workspace.hpp"
 #include "optimizers/core/models/clipped_sum.hpp"
+#include "optimizers/core/models/model_description.hpp"
 
 namespace starling::optimizers {
 
@@ -157,6 +158,30 @@ std::vector<float> partial_model::probabilities(std::span<const float> parameter
                                                 const batch& examples) const {
   if (answers_ == nullptr) return {};
   return answers_->probabilities(completed(*this, parameters).values(), examples);
+}
+
+std::optional<model_description> partial_model::describe() const {
+  auto all = whole_->describe();
+  if (!all) return all;
+  const bool is_nested = !all->fixed.empty();
+  if (!is_nested) all->fixed = start_;
+  std::size_t in_whole = 0;
+  for (auto& block : all->blocks) {
+    if (block.is_fixed) continue;
+    const std::size_t size = block.parameters.size();
+    block.is_fixed = std::ranges::find(pieces_, in_whole, &piece::in_whole) == pieces_.end();
+    if (block.is_fixed && is_nested) {
+      std::ranges::copy(start_.values().subspan(in_whole, size),
+                        all->fixed.mutate().subspan(block.parameters.offset).begin());
+    }
+    in_whole += size;
+  }
+  if (all->seed_of) {
+    all->seed_of = [this, of_whole = all->seed_of](std::span<const float> part, const batch& some) {
+      return of_whole(completed(*this, part).values(), some);
+    };
+  }
+  return all;
 }
 
 }  // namespace starling::optimizers

@@ -46,6 +46,7 @@ class partial_model final : public model, public predictor {
   [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
                                     const batch& examples) const override;
   [[nodiscard]] std::vector<parameter_block> layout() const override;
+  [[nodiscard]] std::optional<model_description> describe() const override;
   /// Nothing where the whole cannot say it.
   [[nodiscard]] std::vector<float> predict(std::span<const float> parameters,
                                            const batch& examples) const override;
