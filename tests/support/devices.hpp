@@ -138,7 +138,7 @@ class guarded_device final : public forwarding_device {
       try {
         check(whole->first(), guards[0], "before");
         check(first() + bytes, guards[1], "after");
-      } catch (const gpu::device_error&) {  // the test has seen it, or did not need the result
+      } catch (const gpu::device_error&) {  // NOLINT(bugprone-empty-catch): it has failed
       }
     }
     void check(gpu::address at, const std::vector<std::byte>& guard, const char* side) const {

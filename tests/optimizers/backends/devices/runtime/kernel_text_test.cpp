@@ -52,5 +52,5 @@ TEST_CASE("STARLING_KERNELS replaces all embedded kernels") {
   ::unsetenv("STARLING_KERNELS");
   CHECK(files("a.cl") == "tuned");
   CHECK_THROWS_WITH_AS(files("prelude.cl"), doctest::Contains("STARLING_KERNELS"), device_error);
-  CHECK(default_kernel_files()("prelude.cl").value().contains("#define KERNEL"));
+  CHECK(default_kernel_files()("prelude.cl").value_or("").contains("#define KERNEL"));
 }

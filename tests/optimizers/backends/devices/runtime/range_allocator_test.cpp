@@ -27,7 +27,7 @@ TEST_CASE("the range allocator finds the best fit of a map of all units") {
   const auto mark = [&](byte_range range, bool value) {
     for (auto at = range.first; at < range.first + range.size; at += unit) used[at / unit] = value;
   };
-  std::mt19937 draw(1);
+  std::mt19937 draw(1);  // NOLINT(bugprone-random-generator-seed): tests repeat
   std::vector<byte_range> taken;
   for (int step = 0; step < 3000; ++step) {
     if (draw() % 5 < 2 && !taken.empty()) {
