@@ -64,6 +64,7 @@ KERNEL(loss, u64 table, u64 outputs, u64 targets, u64 deltas, u64 sums, u64 weig
     PLACE(float, sums)[2 * BLOCK_X] = value;
     PLACE(float, sums)[2 * BLOCK_X + 1] = right;
   }
+  END_PASS;
 }
 #endif
 
@@ -82,5 +83,6 @@ KERNEL(add_losses, u64 table, u64 parts, u64 count, u64 sums) {
     PLACE(float, sums)[0] = value;
     PLACE(float, sums)[1] = right;
   }
+  END_PASS;
 }
 #endif

@@ -22,6 +22,14 @@ typedef struct {
   const u32 examples = node->examples;                            \
   if (examples == 0) return
 
+// Ends an entry point that has a BARRIER and can return before it. Without this, PoCL lets all
+// threads follow the first one through the branches after the last barrier.
+#ifdef __OPENCL_VERSION__
+#define END_PASS BARRIER
+#else
+#define END_PASS
+#endif
+
 // A pointer to what the host calls a `place`.
 #define PLACE(type, place) AT(type, node->bases[(place) >> 56] + 4 * OFFSET_OF(place))
 

@@ -193,6 +193,7 @@ KERNEL(product, PRODUCT_PARAMETERS) {
     if (SPLITS == 1) finish_sum(MEMORY, &to, batch * BIAS_STRIDE + at, totals[s]);
     if (SPLITS > 1) part[rows * PADDED_COLUMNS + at] = totals[s];
   }
+  END_PASS;
 }
 #endif
 

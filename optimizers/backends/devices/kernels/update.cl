@@ -55,6 +55,7 @@ KERNEL(add_squares, u64 table, u64 pieces, u64 gradient, u64 squares) {
     PLACE(float, squares)[2 * BLOCK_X] = plain;
     PLACE(float, squares)[2 * BLOCK_X + 1] = small;
   }
+  END_PASS;
 }
 #endif
 
@@ -72,6 +73,7 @@ KERNEL(clip_factor, u64 table, u64 squares, u64 count, u64 factor) {
   const float clip = node->update.clip;
   const float found = isfinite(plain) ? clip / sqrt(plain) : clip / sqrt(small) * SHRINK;
   if (THREAD_X == 0) *PLACE(float, factor) = found >= 1.0f ? 1.0f : found;
+  END_PASS;
 }
 #endif
 
