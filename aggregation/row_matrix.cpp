@@ -36,9 +36,6 @@ row_matrix::row_matrix(std::vector<messages::tensor> rows, const kernels::worker
     : threads_(&threads), device_(std::move(device)), owned_(std::move(rows)) {
   STARLING_ASSERT(!owned_.empty(), "a matrix of no rows has no dimension");
   rows_.size = owned_.front().size();
-  for (const auto& row : owned_) {
-    if (!device_) device_ = messages::arithmetic_of(row);
-  }
   if (dimension() == 0) device_ = nullptr;
   reserve(owned_.size());
   for (const auto& row : owned_) {
@@ -317,7 +314,8 @@ messages::tensor row_matrix::nearest_mean(rank_range around, std::size_t keep) c
 }
 
 row_matrix row_matrix::columns(std::span<const std::size_t> chosen) const {
-  if (device_ && !chosen.empty()) return {device_->columns(device_rows(), chosen), *threads_};
+  if (device_ && !chosen.empty())
+    return {device_->columns(device_rows(), chosen), *threads_, device_};
   row_matrix some(chosen.size(), *threads_);
   const float* values = some.owned_.emplace_back(kernels::values_at(rows_, chosen)).values().data();
   for (std::size_t i = 0; i < size(); ++i) some.rows_.stored.push_back(values + i * chosen.size());

@@ -35,7 +35,7 @@ class row_matrix {
 
   /// Has no rows yet. `threads` outlives it. Without a device it computes on the processor.
   row_matrix(std::size_t dimension, const kernels::workers& threads, device_pointer device = {});
-  /// Owns `rows`, of which there is at least one. Without a device it takes that of a row, if any.
+  /// Owns `rows`, of which there is at least one.
   row_matrix(std::vector<messages::tensor> rows, const kernels::workers& threads,
              device_pointer device = {});
 

@@ -77,6 +77,18 @@ TEST_CASE("columns that are too long for shared memory are sorted in turns" *
   }
 }
 
+TEST_CASE("columns are sorted alike in shared and in other memory (small)" *
+          doctest::test_suite("devices")) {
+  for (const auto& real : support::devices()) {
+    const auto on = std::make_shared<lesser_device>(real);
+    for (const std::uint32_t shared_bytes : {real->facts().shared_bytes, 16U}) {
+      on->told.shared_bytes = shared_bytes;
+      const auto [host, device] = both(on, {.rows = 13, .columns = 5, .scratch_bytes = 150});
+      CHECK(device.nearest_mean(median_ranks(13), 9) == host.nearest_mean(median_ranks(13), 9));
+    }
+  }
+}
+
 /// Whether the comparators "X(low,high)…" of a kernel sort some hundred random orders.
 bool sorts_its_rows(const gpu::kernel_request& kernel) {
   std::string text = kernel.constants.at("NETWORK");
@@ -96,7 +108,8 @@ bool sorts_its_rows(const gpu::kernel_request& kernel) {
   return true;
 }
 
-TEST_CASE("the medians of 1 to 300 rows need 16 kernels on a GPU, whose networks sort") {
+TEST_CASE("the medians of 1 to 300 rows need 16 kernels on a GPU, whose networks sort" *
+          doctest::test_suite("devices")) {
   struct listening_device final : support::forwarding_device {
     using forwarding_device::forwarding_device;
     std::set<gpu::kernel_request> kernels;
@@ -104,12 +117,16 @@ TEST_CASE("the medians of 1 to 300 rows need 16 kernels on a GPU, whose networks
       for (const auto& one : launches) kernels.insert(one.kernel);
     }
   };
-  const auto on = std::make_shared<listening_device>(support::idle_device());
+  // The guard logs the kernels for the check with NVRTC. An idle device loses its marks.
+  const auto on = std::make_shared<listening_device>(
+      std::make_shared<support::guarded_device>(support::idle_device(), [](const std::string&) {}));
   for (std::size_t n = 1; n <= 300; ++n) {
     CHECK(both(on, {.rows = n, .columns = 1 + n % 7}).device.rank_mean(median_ranks(n)).size() ==
           1 + n % 7);
   }
   CHECK(on->kernels.size() == 16);
+  // A trimmed mean needs the whole network, and the most registers.
+  std::ignore = both(on, {.rows = 128, .columns = 1}).device.rank_mean({.first = 9, .last = 119});
   for (const auto& kernel : on->kernels) {
     if (kernel.constants.contains("NETWORK")) CHECK(sorts_its_rows(kernel));
   }

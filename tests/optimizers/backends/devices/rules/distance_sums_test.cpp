@@ -37,6 +37,17 @@ TEST_CASE("a device's distances and cosines have the processor's bits for any nu
   }
 }
 
+TEST_CASE(
+    "a device's distances are right beyond one tile of rows and one stage of columns (small)" *
+    doctest::test_suite("devices")) {
+  for (const auto& on : support::devices()) {
+    const auto [host, device] = both(on, {.rows = 17, .columns = 131});
+    CHECK(device.squared_distances_to({}) == host.squared_distances_to({}));
+    CHECK(device.squared_distances() == host.squared_distances());
+    CHECK(device.estimated_squared_distances() == host.estimated_squared_distances());
+  }
+}
+
 TEST_CASE("a device sums the blocks of long rows in the processor's order, also in turns" *
           doctest::test_suite("devices")) {
   for (const auto& on : support::devices()) {

@@ -48,6 +48,13 @@ inline tensor only_on(gpu::device& on, const tensor& values) {
   return gpu::tensor_at(on, held, held->first(), values.size(), std::nullopt);
 }
 
+/// A device that claims to have less than it has.
+struct lesser_device final : support::forwarding_device {
+  using forwarding_device::forwarding_device;
+  [[nodiscard]] const gpu::device_facts& facts() const override { return told; }
+  gpu::device_facts told = inner()->facts();
+};
+
 /// The same rows for the processor and for a device.
 struct matrices {
   row_matrix host;

@@ -154,6 +154,18 @@ TEST_CASE("every rule has the processor's bits on a device behind every pre-step
   }
 }
 
+TEST_CASE("rules that mix, scale and sample rows have the processor's bits (small)" *
+          doctest::test_suite("devices")) {
+  for (const auto& on : support::devices()) {
+    for (const char* name : {"mean", "median", "fltrust", "sign_guard", "dnc"}) {
+      check_rule(
+          *on,
+          {.before = {before::nnm}, .rule = aggregation::rule_options_by_name(name, 2).value()},
+          {.rows = 9, .columns = 21, .has_marks = true});
+    }
+  }
+}
+
 TEST_CASE("krum proves an estimate among equal rows without downloading them" *
           doctest::test_suite("devices")) {
   for (const auto& on : support::devices()) {
@@ -206,16 +218,10 @@ TEST_CASE("rows that are all on the host stay there") {
 
 TEST_CASE("a device without doubles runs the rules that need none, and is named for the others" *
           doctest::test_suite("devices")) {
-  struct narrow_device final : support::forwarding_device {
-    explicit narrow_device(std::shared_ptr<gpu::device> real) : forwarding_device(std::move(real)) {
-      told.name = "the small chip";
-      told.has_doubles = false;
-    }
-    [[nodiscard]] const gpu::device_facts& facts() const override { return told; }
-    gpu::device_facts told = inner()->facts();
-  };
   for (const auto& real : support::devices()) {
-    const auto on = std::make_shared<narrow_device>(real);
+    const auto on = std::make_shared<lesser_device>(real);
+    on->told.name = "the small chip";
+    on->told.has_doubles = false;
     random_source random(6);
     const auto all = mostly_on(*on, drawn_round(random, {}));
     for (const auto& options : built_in_rules()) {
@@ -286,7 +292,7 @@ TEST_CASE("every server step has the processor's bits on a device, also after a 
   }
 }
 
-TEST_CASE("tensors on a device are compared, examined and spliced there" *
+TEST_CASE("tensors on a device are compared, examined and spliced there (small)" *
           doctest::test_suite("devices")) {
   for (const auto& on : support::devices()) {
     random_source random(8);
