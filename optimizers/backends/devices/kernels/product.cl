@@ -204,7 +204,8 @@ KERNEL(join_splits, PRODUCT_PARAMETERS) {
   const i32 at = (BLOCK_X * THREADS_X + THREAD_X) * 4;
   if (at >= PART_SIZE) return;
   const i32 row = at / PADDED_COLUMNS, column = at % PADDED_COLUMNS;
-  const i32 first_sum = at - rows * PADDED_COLUMNS, count = first_sum < 0 ? 4 : SUM_COUNT - first_sum;
+  const i32 first_sum = at - rows * PADDED_COLUMNS;
+  const i32 count = first_sum < 0 ? 4 : SUM_COUNT - first_sum;
   GLOBAL const float* part = PLACE(float, parts) + batch * SPLITS * PART_SIZE + at;
   float x[4] = {0.0f, 0.0f, 0.0f, 0.0f}, read[4];
   for (i32 split = 0; split < SPLITS; ++split) {

@@ -199,144 +199,150 @@ TEST_CASE("a node that has no room on a device is an error with both sizes") {
                        devices::device_error);
 }
 
-TEST_SUITE("devices") {
-  TEST_CASE("perceptrons and linear models on a device are the processor's") {
-    support::check_model(perceptron(), support::data_of({.count = 600}));
-    support::check_model(perceptron(activation::tanh), support::data_of({}));
-    support::check_model(std::make_shared<mlp>(std::vector<std::size_t>{601, 1}, activation::relu,
-                                               loss_kind::squared),
-                         support::data_of({.shape = {601}, .classes = 0}));
-  }
+TEST_CASE("perceptrons and linear models on a device are the processor's" *
+          doctest::test_suite("devices")) {
+  support::check_model(perceptron(), support::data_of({.count = 600}));
+  support::check_model(perceptron(activation::tanh), support::data_of({}));
+  support::check_model(
+      std::make_shared<mlp>(std::vector<std::size_t>{601, 1}, activation::relu, loss_kind::squared),
+      support::data_of({.shape = {601}, .classes = 0}));
+}
 
-  TEST_CASE("fixed blocks, class weights and thresholds on a device are the processor's") {
-    const auto whole = perceptron();
-    const auto data = support::data_of({});
-    const std::vector<float> weights{0.5F, 2, 1, 3};
-    const auto weighted = with_class_weights(whole, weights).value();
-    support::check_model(with_threshold(weighted, {.positive = 2, .probability = 0.1F}), data);
-    const auto part = std::make_shared<partial_model>(
-        whole, std::vector<std::string>{"0.bias", "1."}, support::noisy_start(*whole, 2));
-    support::check_model(with_class_weights(part, weights).value(), data);
-    support::check_model(std::make_shared<partial_model>(part, std::vector<std::string>{"1."},
-                                                         support::noisy_start(*part, 3)),
-                         data);
-  }
+TEST_CASE("fixed blocks, class weights and thresholds on a device are the processor's" *
+          doctest::test_suite("devices")) {
+  const auto whole = perceptron();
+  const auto data = support::data_of({});
+  const std::vector<float> weights{0.5F, 2, 1, 3, 0.25F};
+  const auto weighted = with_class_weights(whole, weights).value();
+  support::check_model(with_threshold(weighted, {.positive = 2, .probability = 0.1F}), data);
+  const auto part = std::make_shared<partial_model>(whole, std::vector<std::string>{"0.bias", "1."},
+                                                    support::noisy_start(*whole, 2));
+  support::check_model(with_class_weights(part, weights).value(), data);
+  support::check_model(std::make_shared<partial_model>(part, std::vector<std::string>{"1."},
+                                                       support::noisy_start(*part, 3)),
+                       data);
+}
 
-  TEST_CASE("each update rule on a device follows the processor's over two rounds") {
-    const auto learned = perceptron();
-    auto adamw = usual_adam;
-    adamw.is_decoupled = true;
-    const std::vector<decltype(training_request::rule)> rules{
-        sgd_steps{.rate = 0.1F}, sgd_steps{0.1F, 0.9F, 0.01F, 0.5F}, usual_adam, adamw};
-    for (const auto& on : support::devices()) {
-      for (const std::size_t micro_batches : {1UZ, 3UZ}) {
-        const auto loaded = devices::load_model(on, learned, micro_batches);
-        for (const auto& rule : rules) {
-          auto request = request_for(*learned, support::data_of({}), {20, 32, 2});
-          request.rule = rule;
-          check_rounds(*loaded, learned, request);
-          request.flips_labels = true;
-          request.correction = support::noisy_start(*learned, 9);
-          request.pull = 0.2F;
-          check_rounds(*loaded, learned, request);
-          request.clip = 0.5F;
-          check_rounds(*loaded, learned, request);
-        }
+TEST_CASE("each update rule on a device follows the processor's over two rounds" *
+          doctest::test_suite("devices")) {
+  const auto learned = perceptron();
+  auto adamw = usual_adam;
+  adamw.is_decoupled = true;
+  const std::vector<decltype(training_request::rule)> rules{
+      sgd_steps{.rate = 0.1F}, sgd_steps{0.1F, 0.9F, 0.01F, 0.5F}, usual_adam, adamw};
+  for (const auto& on : support::devices()) {
+    for (const std::size_t micro_batches : {1UZ, 3UZ}) {
+      const auto loaded = devices::load_model(on, learned, micro_batches);
+      for (const auto& rule : rules) {
+        auto request = request_for(*learned, support::data_of({}), {20, 32, 2});
+        request.rule = rule;
+        check_rounds(*loaded, learned, request);
+        request.flips_labels = true;
+        request.correction = support::noisy_start(*learned, 9);
+        request.pull = 0.2F;
+        check_rounds(*loaded, learned, request);
+        request.clip = 0.5F;
+        check_rounds(*loaded, learned, request);
       }
     }
   }
+}
 
-  TEST_CASE("a node has the same bits alone, among 1,000, and in turns; no model is downloaded") {
-    const auto data = support::data_of({});
-    const auto learned =
-        support::network_of({"dense 12", "relu", "dropout 0.3", "dense auto"}, *data);
-    std::vector<training_request> requests;
-    for (std::uint32_t node = 0; node < 1'000; ++node) {
-      requests.push_back(request_for(*learned, data, std::vector(node % 3, 1 + (node % 32)), node));
-    }
-    for (const auto& on : support::devices()) {
-      const auto loaded = devices::load_model(on, learned);
-      const auto together = loaded->train(requests);
-      const auto launches = on->usage().launches;
-      CHECK(std::ranges::all_of(together, [](auto& one) { return one.parameters.all_finite(); }));
-      CHECK(on->usage().tensors_downloaded == 0);
-      const auto in_turns = devices::load_model(on, learned, 1, {.working_bytes_max = 20'000})
-                                ->train(std::span(requests).first(33));
-      CHECK(on->usage().launches > 4 * launches);
-      for (const std::size_t node : {0UZ, 1UZ, 2UZ, 31UZ, 32UZ, 998UZ}) {
-        const auto alone = loaded->train({&requests[node], 1}).front();
-        CHECK(alone.parameters == together[node].parameters);
-        CHECK(alone.losses == together[node].losses);
-        CHECK((node >= in_turns.size() || alone.parameters == in_turns[node].parameters));
-      }
-      auto reseeded = requests[32];
-      ++reseeded.seed;
-      CHECK(loaded->train({&reseeded, 1}).front().losses != together[32].losses);
-    }
+TEST_CASE("a node has the same bits alone, among 1,000, and in turns; no model is downloaded" *
+          doctest::test_suite("devices")) {
+  const auto data = support::data_of({});
+  const auto learned =
+      support::network_of({"dense 12", "relu", "dropout 0.3", "dense auto"}, *data);
+  std::vector<training_request> requests;
+  for (std::uint32_t node = 0; node < 1'000; ++node) {
+    requests.push_back(request_for(*learned, data, std::vector(node % 3, 1 + (node % 32)), node));
   }
+  for (const auto& on : support::devices()) {
+    const auto loaded = devices::load_model(on, learned);
+    const auto together = loaded->train(requests);
+    const auto launches = on->usage().launches;
+    CHECK(std::ranges::all_of(together, [](auto& one) { return one.parameters.all_finite(); }));
+    CHECK(on->usage().tensors_downloaded == 0);
+    const auto in_turns = devices::load_model(on, learned, 1, {.working_bytes_max = 20'000})
+                              ->train(std::span(requests).first(33));
+    CHECK(on->usage().launches > 4 * launches);
+    for (const std::size_t node : {0UZ, 1UZ, 2UZ, 31UZ, 32UZ, 998UZ}) {
+      const auto alone = loaded->train({&requests[node], 1}).front();
+      CHECK(alone.parameters == together[node].parameters);
+      CHECK(alone.losses == together[node].losses);
+      CHECK((node >= in_turns.size() || alone.parameters == in_turns[node].parameters));
+    }
+    auto reseeded = requests[32];
+    ++reseeded.seed;
+    CHECK(loaded->train({&reseeded, 1}).front().losses != together[32].losses);
+  }
+}
 
-  TEST_CASE("parameters that are not finite are flagged, and leave other nodes alone") {
-    const auto learned = perceptron();
-    const auto data = support::data_of({});
-    for (const auto& on : support::devices()) {
-      for (const float clip : {0.0F, 1.0F}) {
-        std::vector requests(2, request_for(*learned, data, {8, 8}));
-        requests[0].rule = sgd_steps{.rate = std::numeric_limits<float>::infinity()};
-        for (auto& one : requests) one.clip = clip;
-        const auto answers = devices::load_model(on, learned)->train(requests);
-        CHECK(!answers[0].parameters.all_finite());
-        CHECK(answers[1].parameters.all_finite());
-      }
-      CHECK(on->usage().tensors_downloaded == 0);
+TEST_CASE("parameters that are not finite are flagged, and leave other nodes alone (small)" *
+          doctest::test_suite("devices")) {
+  const auto learned = perceptron();
+  const auto data = support::data_of({});
+  for (const auto& on : support::devices()) {
+    for (const float clip : {0.0F, 1.0F}) {
+      std::vector requests(2, request_for(*learned, data, {8, 8}));
+      requests[0].rule = sgd_steps{.rate = std::numeric_limits<float>::infinity()};
+      for (auto& one : requests) one.clip = clip;
+      const auto answers = devices::load_model(on, learned)->train(requests);
+      CHECK(!answers[0].parameters.all_finite());
+      CHECK(answers[1].parameters.all_finite());
     }
+    CHECK(on->usage().tensors_downloaded == 0);
   }
+}
 
-  TEST_CASE("evaluations share their launches, and outputs give the processor's answers") {
-    const auto learned = std::static_pointer_cast<const mlp>(perceptron());
-    const auto data = support::data_of({.count = 300});
-    const auto first = support::noisy_start(*learned, 1);
-    const std::vector<evaluation_request> requests{{first, data, 300},
-                                                   {support::noisy_start(*learned, 2), data, 300},
-                                                   {first, data, 300},
-                                                   {first, data, 7},
-                                                   {first, data, 0}};
-    const batch all{data->inputs, data->targets};
-    for (const auto& on : support::devices()) {
-      const auto loaded = devices::load_model(on, learned);
-      const auto found = loaded->evaluate(requests);
-      const auto launches = on->usage().launches;
-      std::ignore = loaded->evaluate(std::span(requests).first(1));
-      CHECK(on->usage().launches == 2 * launches);
-      for (std::size_t i = 0; i < 4; ++i) {
-        const auto wanted =
-            learned->evaluate(requests[i].parameters.values(), all.slice(0, requests[i].examples));
-        CHECK(found[i].loss == doctest::Approx(wanted.loss).epsilon(1e-5));
-        CHECK(found[i].accuracy == wanted.accuracy);
-      }
-      CHECK(std::isnan(found[4].loss));
-      auto said = loaded->outputs(first, data->inputs);
-      for (std::size_t i = 0; i < 300; ++i)
-        turn_into_probabilities(std::span(said).subspan(5 * i, 5));
-      CHECK(std::ranges::equal(said, learned->probabilities(first.values(), all),
-                               [](float a, float b) { return std::abs(a - b) < 1e-5F; }));
+TEST_CASE("evaluations share their launches, and outputs give the processor's answers" *
+          doctest::test_suite("devices")) {
+  const auto learned = std::static_pointer_cast<const mlp>(perceptron());
+  const auto data = support::data_of({.count = 300});
+  const auto first = support::noisy_start(*learned, 1);
+  const std::vector<evaluation_request> requests{{first, data, 300},
+                                                 {support::noisy_start(*learned, 2), data, 300},
+                                                 {first, data, 300},
+                                                 {first, data, 7},
+                                                 {first, data, 0}};
+  const batch all{data->inputs, data->targets};
+  for (const auto& on : support::devices()) {
+    const auto loaded = devices::load_model(on, learned);
+    const auto found = loaded->evaluate(requests);
+    const auto launches = on->usage().launches;
+    std::ignore = loaded->evaluate(std::span(requests).first(1));
+    CHECK(on->usage().launches == 2 * launches);
+    for (std::size_t i = 0; i < 4; ++i) {
+      const auto wanted =
+          learned->evaluate(requests[i].parameters.values(), all.slice(0, requests[i].examples));
+      CHECK(found[i].loss == doctest::Approx(wanted.loss).epsilon(1e-5));
+      CHECK(found[i].accuracy == wanted.accuracy);
     }
+    CHECK(std::isnan(found[4].loss));
+    auto said = loaded->outputs(first, data->inputs);
+    for (std::size_t i = 0; i < 300; ++i)
+      turn_into_probabilities(std::span(said).subspan(5 * i, 5));
+    CHECK(std::ranges::equal(said, learned->probabilities(first.values(), all),
+                             [](float a, float b) { return std::abs(a - b) < 1e-5F; }));
   }
+}
 
-  TEST_CASE("the comparison with the processor finds a model that differs") {
-    const auto learned = perceptron();
-    for (const auto& on : support::devices()) {
-      const auto other = devices::load_model(on, perceptron(activation::tanh));
-      CHECK(devices::difference_from_processor(*other, *learned, support::noisy_start(*learned),
-                                               support::data_of({})));
-    }
+TEST_CASE("the comparison with the processor finds a model that differs" *
+          doctest::test_suite("devices")) {
+  const auto learned = perceptron();
+  for (const auto& on : support::devices()) {
+    const auto other = devices::load_model(on, perceptron(activation::tanh));
+    CHECK(devices::difference_from_processor(*other, *learned, support::noisy_start(*learned),
+                                             support::data_of({})));
   }
+}
 
-  TEST_CASE("each place of a text has the next token as its target on a device") {
-    const auto data = support::data_of({.shape = {6}, .classes = 40, .is_text = true});
-    std::vector<std::unique_ptr<const layer>> layers;
-    const layer_shape text{.width = 6};
-    layers.push_back(std::make_unique<linear>(40, text));
-    support::check_model(
-        std::make_shared<network>(text, std::move(layers), loss_kind::cross_entropy), data);
-  }
+TEST_CASE("each place of a text has the next token as its target on a device (small)" *
+          doctest::test_suite("devices")) {
+  const auto data = support::data_of({.shape = {6}, .classes = 40, .is_text = true});
+  std::vector<std::unique_ptr<const layer>> layers;
+  const layer_shape text{.width = 6};
+  layers.push_back(std::make_unique<linear>(40, text));
+  support::check_model(std::make_shared<network>(text, std::move(layers), loss_kind::cross_entropy),
+                       data);
 }

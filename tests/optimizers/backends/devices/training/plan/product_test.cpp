@@ -24,23 +24,23 @@ void check_tiles(devices::tiling tiles, support::comparison how,
 
 }  // namespace
 
-TEST_SUITE("devices") {
-  TEST_CASE("the largest tiles and split sums give the processor's gradients") {
-    check_tiles({.rows = 128, .columns = 128, .depth = 16, .splits = 2}, {});
-  }
+TEST_CASE("the largest tiles and split sums give the processor's gradients" *
+          doctest::test_suite("devices")) {
+  check_tiles({.rows = 128, .columns = 128, .depth = 16, .splits = 2}, {});
+}
 
-  TEST_CASE("the fragments of tensor cores give the processor's gradients within TF32's error") {
-    check_tiles(
-        {.rows = 128, .columns = 64, .depth = 16},
-        {.tolerance = 2e-3, .options = {.allows_tf32 = true, .emulates_tensor_cores = true}});
-  }
+TEST_CASE("the fragments of tensor cores give the processor's gradients within TF32's error" *
+          doctest::test_suite("devices")) {
+  check_tiles({.rows = 128, .columns = 64, .depth = 16},
+              {.tolerance = 2e-3, .options = {.allows_tf32 = true, .emulates_tensor_cores = true}});
+}
 
-  // bfloat16 has three bits fewer than TF32, hence eight times its tolerance.
-  TEST_CASE("products in bfloat16 are within its error, with and without tensor cores") {
-    for (const bool emulates : {false, true}) {
-      check_tiles({.rows = 64, .columns = 32, .depth = 32},
-                  {.tolerance = 1.6e-2, .options = {.emulates_tensor_cores = emulates}},
-                  {.products = kernels::product_path::bf16_portable});
-    }
+// bfloat16 has three bits fewer than TF32, hence eight times its tolerance.
+TEST_CASE("products in bfloat16 are within its error, with and without tensor cores" *
+          doctest::test_suite("devices")) {
+  for (const bool emulates : {false, true}) {
+    check_tiles({.rows = 64, .columns = 32, .depth = 32},
+                {.tolerance = 1.6e-2, .options = {.emulates_tensor_cores = emulates}},
+                {.products = kernels::product_path::bf16_portable});
   }
 }
