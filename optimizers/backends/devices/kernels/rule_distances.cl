@@ -114,15 +114,15 @@ KERNEL(add_items, u64 size, u64 numbers, u64 items, u64 first, u64 last, u64 cut
   if (COLUMN >= size) return;
   const u64 begin = AT(const u64, cuts)[COLUMN / numbers];
   const u64 next = AT(const u64, cuts)[COLUMN / numbers + 1];
-  const u64 end = (next < last ? next : last) - first;
+  const u64 end = next < last ? next : last;
   GLOBAL const double* term = AT(const double, items) + COLUMN % numbers;
   double sum = begin < first ? AT(const double, out)[COLUMN] : 0.0;
-  u64 t = begin < first ? 0 : begin - first;
+  u64 t = begin < first ? first : begin;
   for (; t + AHEAD <= end; t += AHEAD) {
     double x[AHEAD];
-    UNROLL for (u32 a = 0; a < AHEAD; ++a) x[a] = term[(t + a) * numbers];
+    UNROLL for (u32 a = 0; a < AHEAD; ++a) x[a] = term[(t + a - first) * numbers];
     UNROLL for (u32 a = 0; a < AHEAD; ++a) sum += x[a];
   }
-  for (; t < end; ++t) sum += term[t * numbers];
+  for (; t < end; ++t) sum += term[(t - first) * numbers];
   AT(double, out)[COLUMN] = sum;
 }
