@@ -107,7 +107,7 @@ struct rate_schedule {
   float eta_min = 0;                ///< cosine: the lowest rate.
   std::uint64_t warmup_rounds = 0;  ///< Before all that, rounds in which the rate rises.
 };
-/// Where the matrix products of learning are computed.
+/// Where the nodes of a process train: docs/guides/gpu.md.
 enum class device : unsigned char { cpu, opencl, cuda };
 /// How many times each example of a class counts in the training loss.
 struct class_weighting {
@@ -143,6 +143,7 @@ struct local_work {
   float ditto = 0;
   class_weighting class_weights{};
   bool batch_follows_rows = false;  ///< Instead of `batch`: larger batches for more examples.
+  std::uint32_t device_number = 0;  ///< Among the devices of its kind.
 };
 struct sgd {
   float learning_rate = 0.1F;

@@ -17,12 +17,12 @@
 namespace starling::optimizers {
 
 class bpe_tokenizer;
+class compute_device;
 struct data_error;
 struct data_split;
 struct dataset;
 class layer;
 struct layer_shape;
-class matrix_device;
 struct member_table;
 class model;
 struct picture;
@@ -92,8 +92,12 @@ struct registry {
   module_hook<or_error<std::shared_ptr<const text_embedder>>(const path&)> load_sentence_model{
       "onnx"};
 
-  module_hook<std::shared_ptr<matrix_device>()> open_opencl{"devices"};
-  module_hook<std::shared_ptr<matrix_device>()> open_cuda{"devices"};
+  /// Throws: std::runtime_error, which names what is missing.
+  module_hook<std::shared_ptr<compute_device>(const starling::strategy::local_work&)> open_device{
+      "devices"};
+  module_hook<std::optional<std::string>(const model&)> unsupported_part{"devices"};
+  module_hook<std::uint64_t(const model&, std::size_t batch, std::size_t micro_batches)>
+      working_bytes{"devices"};
 
   module_hook<bool(const path&)> is_foreign_mapping{"datasets"};
 };

@@ -45,10 +45,15 @@ class strategy {
   virtual void adopt(const messages::combination& heard, messages::round_number round) = 0;
   /// Its proposal is on its way: work that need not wait for the answer may be done now.
   virtual void work_ahead() {}
+  /// Asks a device for the steps of the work that is due next in this round, so that the work need
+  /// not wait for them. No result depends on whether it is called; a decorator forwards it.
+  virtual void request_steps(messages::round_number /*round*/) {}
   /// How good the node is now.
   [[nodiscard]] virtual evaluation evaluate() const = 0;
   /// The node's parameters now.
   [[nodiscard]] virtual messages::tensor parameters() const = 0;
+  /// Those that `evaluate` judges, with what the node keeps for itself; a decorator forwards it.
+  [[nodiscard]] virtual messages::tensor local_model() const { return parameters(); }
   /// Training examples worked through so far, each as often as it was used; a decorator forwards
   /// it.
   [[nodiscard]] virtual messages::sample_count worked() const { return {}; }

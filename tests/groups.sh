@@ -66,7 +66,7 @@ group torch 2 \
   'libtorch-dev' \
   -DSTARLING_TORCH=ON
 group devices 15 \
-  '^(tests/)?optimizers/.*/(devices|kernels)/|^tests/(integration|support)/device' \
+  '^(tests/)?optimizers/.*/(devices|kernels)/|^(tests/\w+|actors/core)/device' \
   'libclblast1 pocl-opencl-icd oclgrind libclblast-dev opencl-c-headers'
 group formal 2 \
   '^(tests/formal|aggregation/secure|actors/core/round|messages/security)/' \

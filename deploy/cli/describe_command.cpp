@@ -87,7 +87,7 @@ std::string step_of(const actors::prepared& ready, const strategy::gradient& how
 }
 
 /// The time of a step, if that needs little memory or `--measure` asks for it.
-std::string step_text(const swarm_options& options, const actors::plug_ins& own,
+std::string step_text(swarm_options options, const actors::plug_ins& own,
                       const actors::workload& sizes, bool asked) {
   constexpr double unasked_bytes_max = 256 << 20;
   constexpr double models_in_step = 5;  // the start, its copy, the gradient and two moments
@@ -97,6 +97,11 @@ std::string step_text(const swarm_options& options, const actors::plug_ins& own,
     return "--measure times a training step, which needs up to " +
            optimizers::byte_size_text(static_cast<std::uint64_t>(std::min(bytes, 1e18))) + '\n';
   }
+  std::visit(
+      [](auto& how) {  // the step is the processor's, and this machine may have no device
+        if constexpr (requires { how.work.device; }) how.work.device = strategy::device::cpu;
+      },
+      options.strategy);
   return step_of(actors::prepare(options, own),
                  optimizers::local_optimizer(options.strategy).value_or(strategy::sgd{}));
 }

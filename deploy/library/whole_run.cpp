@@ -17,6 +17,7 @@
 #include "actors/core/reports/split_run.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/client_exchange.hpp"
+#include "actors/core/task/device_plan.hpp"
 #include "actors/core/topology/draw.hpp"
 #include "actors/core/topology/graph.hpp"
 #include "actors/exchange/shards/exchange_choice.hpp"
@@ -250,8 +251,10 @@ void whole_run::prepare_training(actors::plug_ins own) {
   }
   if (wishes_.host) wishes_.host->fingerprints = own.fingerprints;
   reject_other_settings();
-  // A host is rejected before it waits for the others.
-  if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
+  // A host is rejected before it waits for the others, and a setting before a device is opened.
+  if (wishes_.host || actors::wants_device(options_))
+    actors::plan_swarm(options_, own, context_of(options_, wishes_));
+  own.device = actors::device_for(options_, own);
   actors::require_memory_for_nodes(options_);
   if (wishes_.host &&
       actors::ask_first_client(options_, first_node_of(options_, wishes_.host->name), own) &&
@@ -264,6 +267,7 @@ void whole_run::prepare_training(actors::plug_ins own) {
   own.check_size = [&](const actors::prepared& known) {
     if (own.start && own.start_notes) require_known_levels(*own.start_notes, known.data);
     memory_.require_fit(known.run, actors::workload_of(known, own), optimizers::usable_cores());
+    if (own.device) memory_.require_fit_on(*own.device, known.run);
   };
   if (wishes_.host) {
     modules().prepare_host(state_, options(own), own);

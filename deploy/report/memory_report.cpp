@@ -19,6 +19,7 @@ std::vector<std::string> memory_row(const std::string& process,
   for (const auto& part : memory.parts()) {
     row.push_back(part.bytes == 0 ? "" : optimizers::byte_size_text(part.bytes));
   }
+  if (memory.device > 0) row.push_back(optimizers::byte_size_text(memory.device));
   return row;
 }
 
@@ -38,6 +39,8 @@ std::string cut_table(const actors::memory_forecast& forecast) {
 nlohmann::ordered_json memory_object(const actors::memory_estimate& memory) {
   nlohmann::ordered_json object{{"peak", memory.peak()}, {"at_least", memory.certain}};
   for (const auto& part : memory.parts()) object[std::string(part.name)] = part.bytes;
+  if (memory.device > 0)
+    object["device"] = {{"peak", memory.device}, {"at_least", memory.device_certain}};
   return object;
 }
 
@@ -47,6 +50,7 @@ std::string memory_text(const actors::memory_forecast& forecast) {
   if (!forecast.stages.empty()) return cut_table(forecast);
   std::vector<std::vector<std::string>> rows{{"memory", "peak"}};
   for (const auto& part : forecast.one_process.parts()) rows.front().emplace_back(part.name);
+  if (forecast.one_process.device > 0) rows.front().emplace_back("on the device");
   rows.push_back(memory_row("one process", forecast.one_process));
   for (std::size_t i = 0; i < forecast.hosts.size(); ++i) {
     const auto& name = forecast.known.run.options.hosts.list[i].name;

@@ -63,6 +63,7 @@ nav:
       - Training:
           - docs/guides/your-data.md
           - docs/guides/networks.md
+          - docs/guides/gpu.md
           - docs/guides/pretrained.md
           - docs/guides/tuning.md
           - docs/guides/federated.md
@@ -331,5 +332,6 @@ nav:
           - docs/decisions/0066-one-generation-of-toolchains.md
           - docs/decisions/0067-one-life-cycle.md
           - docs/decisions/0068-sums-with-weights-and-signed-spending.md
+          - docs/decisions/0069-a-device-trains-all-nodes.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -73,8 +73,8 @@ inline std::size_t encoded_size(const std::string& text) {
 }
 
 inline std::size_t encoded_size(const tensor& x) {
-  const std::size_t bytes = x.bytes().size();
   const bool wide = x.precision() == precision::float64;
+  const std::size_t bytes = x.size() * (wide ? sizeof(double) : sizeof(float));  // no download
   const bool fixed = bytes == 8 || bytes == 16;  // the length is in the first byte, the type next
   return encoded_size_of_bytes(bytes) + (wide && !fixed ? 1 : 0);
 }

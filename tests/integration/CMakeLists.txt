@@ -176,6 +176,10 @@ if(TARGET starling)
   set_tests_properties("integration: hospitals learn more together than each alone"
     PROPERTIES TIMEOUT 60 ENVIRONMENT "OPENBLAS_CORETYPE=HASWELL;OPENBLAS_NUM_THREADS=1")
 
+  if(STARLING_DEVICES)
+    starling_script_test("integration: swarms train on a device, alone and between hosts"
+      device_test.py ${program} GROUP devices TIMEOUT 600)
+  endif()
   if(TARGET starling_torch)
     starling_script_test("integration: TorchScript modules learn in a swarm"
       torch_test.py ${program} GROUP torch TIMEOUT 300)

@@ -36,6 +36,7 @@ swarm_verdict verdict_on(settings all) try {
   const bool rule = has("rule"), start = has("start"), strategies = has("strategies"),
              environment = has("environment");
   const bool guest = has("guest"), tiny_range = has("tiny_range"), metrics = has("metrics");
+  const bool own_model = has("model");
   auto options = options_of(all);
   if (!options) return {};
   if (guest) options->hosts.list.back().peer = "invited by a";
@@ -43,6 +44,7 @@ swarm_verdict verdict_on(settings all) try {
   auto own = plug_ins_of(*options, all);
   own.data.reset();
   if (rule) own.rules = [] { return aggregation::make_rule(aggregation_options{}).value(); };
+  if (own_model) own.make_learned = [](const auto&) { return nullptr; };
   if (start) own.start = [](const auto&) { return messages::tensor(); };
   if (metrics) own.metrics = [](const auto&) { return decltype(run_result::metrics)(); };
   if (strategies) add_clients(own, *options, false);

@@ -89,8 +89,10 @@ class adversary final : public optimizers::strategy {
     honest_->adopt(heard, round);
   }
   void work_ahead() override { honest_->work_ahead(); }
+  void request_steps(messages::round_number round) override { honest_->request_steps(round); }
   [[nodiscard]] optimizers::evaluation evaluate() const override { return honest_->evaluate(); }
   [[nodiscard]] messages::tensor parameters() const override { return honest_->parameters(); }
+  [[nodiscard]] messages::tensor local_model() const override { return honest_->local_model(); }
   [[nodiscard]] messages::sample_count worked() const override { return honest_->worked(); }
   std::size_t positions(std::span<double> points) const override {
     return honest_->positions(points);

@@ -19,15 +19,13 @@ class late_poisoner final : public optimizers::wrapping_strategy<> {
       : wrapping_strategy(make(false)), make_(std::move(make)), from_(from) {}
 
   optimizers::proposal propose(messages::round_number round) override {
-    if (!poisoned_ && round >= from_) {
-      optimizers::state saved;
-      inner_->exchange(saved);
-      poisoned_ = true;
-      inner_ = make_(true);
-      optimizers::state restored(saved.written());
-      inner_->exchange(restored);
-    }
+    poison_if_due(round);
     return inner_->propose(round);
+  }
+
+  void request_steps(messages::round_number round) override {
+    poison_if_due(round);
+    inner_->request_steps(round);
   }
 
   bool exchange(optimizers::state& s) override {
@@ -38,6 +36,16 @@ class late_poisoner final : public optimizers::wrapping_strategy<> {
   }
 
  private:
+  void poison_if_due(messages::round_number round) {
+    if (poisoned_ || round < from_) return;
+    optimizers::state saved;
+    inner_->exchange(saved);
+    poisoned_ = true;
+    inner_ = make_(true);
+    optimizers::state restored(saved.written());
+    inner_->exchange(restored);
+  }
+
   factory make_;
   messages::round_number from_;
   bool poisoned_ = false;

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "actors/core/device/device_queue_driver.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/registry.hpp"
@@ -376,7 +377,10 @@ void aggregator::report(std::size_t accepted, double score, effects& out, std::s
       r.loss = score;
       r.accuracy = std::numeric_limits<double>::quiet_NaN();
     } else if (plan_->evaluate) {
-      const auto judged = plan_->evaluate(r.model);
+      // With personal layers, the root's model is not the one that the device has.
+      if (plan_->device && !plan_->personal_in_round)
+        r.figures = plan_->device->request_evaluation(r.model);
+      const auto judged = r.figures ? pending_evaluation::unknown : plan_->evaluate(r.model);
       r.evaluated = true;
       r.loss = judged.loss;
       r.accuracy = judged.accuracy;

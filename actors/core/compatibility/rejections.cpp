@@ -330,6 +330,25 @@ void reject_agents(rejection_rows& rows) {
                   "run in real time"});
 }
 
+void reject_devices(rejection_rows& rows) {
+  constexpr feature device{"strategy.device",
+                           [](facts f) { return f.work.device != strategy::device::cpu; }};
+  exclude(rows, device, {searching}, "a device trains a model on examples");
+  rows.push_back({device,
+                  {"the program's own clients, scripts or learners",
+                   [](facts f) { return f.own.strategies || f.own.learner; }},
+                  "they take their steps themselves",
+                  "remove it; Python clients take their GPUs from devices="});
+  exclude(rows, device,
+          {{"model.kind: torchscript or the program's own model",
+            [](facts f) { return f.own.learned || f.own.make_learned; }}},
+          "a device computes only Starling's layers");
+  exclude(rows, device,
+          {{"privacy.epsilon for rows", [](facts f) { return f.options.privacy.protects_rows(); }}},
+          "a device does not clip each example's gradient");
+  exclude(rows, device, {agents}, "firmware trains on its own board");
+}
+
 void reject_texts(rejection_rows& rows) {
   constexpr feature text{"data.kind: text", [](facts f) {
                            return f.learns && !f.own.data &&
@@ -441,6 +460,7 @@ std::span<const incompatibility> rejected_combinations() {
     features::reject_exchange(rows);
     features::reject_shards(rows);
     features::reject_agents(rows);
+    features::reject_devices(rows);
     features::reject_texts(rows);
     features::reject_operation(rows);
     return rows;

@@ -173,7 +173,7 @@ void warn_of_strategies(warning_rows& rows) {
   modules().stage_warnings(rows);
   rows.push_back({{"objective.*"}, own_strategies, "they decide themselves what they minimise"});
   rows.push_back({{"strategy.batch, strategy.local_epochs, strategy.micro_batches, strategy.clip, "
-                   "strategy.trainable, strategy.device"},
+                   "strategy.trainable"},
                   searching,
                   "each step follows the whole gradient of the objective"});
   rows.push_back(

@@ -264,7 +264,8 @@ messages::tensor jury::next_model(const messages::tensor& present, messages::ten
     ++memory.steps;
     combined = step.next({parts.of(present, round), std::move(combined), weight, round}, memory);
     std::uint64_t bytes = 0;
-    for (const auto& one : moments_) bytes += one.first.bytes().size() + one.second.bytes().size();
+    for (const auto& one : moments_)
+      bytes += (one.first.size() + one.second.size()) * sizeof(float);
     note_server_state(*plan_->counters, bytes);
   }
   return parts.with(present, combined, round);

@@ -249,7 +249,7 @@ void node::close(time_point now, effects& out) {
   auto decided = idle ? jury::verdict{} : jury_->decide(heard, number_, present, round_.spoilt());
   if (auto& combined = decided.combined) {
     combined->parameters = jury_->next_model(present, std::move(combined->parameters), number_);
-    if (heard.size() == 1 && combined->parameters == mine_.parameters)
+    if (heard.size() == 1 && !plan_->device && combined->parameters == mine_.parameters)
       combined->parameters = mine_.parameters;  // one copy instead of two
   }
   if (voting_) return put_to_vote(std::move(decided), heard, arrived, now, out);

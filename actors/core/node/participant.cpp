@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/core/checkpoint/save_schedule.hpp"
+#include "actors/core/device/device_queue_driver.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/registry.hpp"
@@ -87,6 +88,7 @@ bool participant::begin_work(time_point now, effects& out) {
 }
 
 std::shared_ptr<remote_worker> participant::worker() const {
+  if (plan_->device) return plan_->device->worker_of(id_);
   if (!has_firmware()) return plan_->external ? plan_->external->worker_of(id_) : plan_->worker;
   const auto& board = plan_->agents[id_.value];
   return {board, modules().as_worker(board.get())};
@@ -97,6 +99,7 @@ bool participant::delegate(time_point now) {
   if (!remote || plan_->overlaps(number_)) return false;
   replace_mine({number_, adopted_, {}, mine_.score, {}});
   telling_ = telling::delegated;
+  strategy_->request_steps(number_);
   remote->call(number_, strategy_->parameters(), now - plan_->start);
   return true;
 }
@@ -115,7 +118,10 @@ std::optional<time_point> participant::next_own_deadline() const {
 void participant::work_ahead(time_point now) {
   if (!works_ahead_) return;
   if (const auto remote = worker()) {
-    if (!std::exchange(has_asked_ahead_, true)) remote->call(number_, {}, now - plan_->start);
+    if (!std::exchange(has_asked_ahead_, true)) {
+      strategy_->request_steps(number_);
+      remote->call(number_, {}, now - plan_->start);
+    }
     if (!remote->step(now - plan_->start)) return;
   }
   works_ahead_ = has_asked_ahead_ = false;
@@ -278,8 +284,10 @@ member_report participant::made_report(member_report::kind what) {
 void participant::judge_own(member_report& r) const {
   constexpr std::size_t particles_max = 16;
   r.model = plan_->model_in(strategy_->parameters());
-  const auto judged =
-      plan_->external ? plan_->external->evaluate(id_, r.model, number_) : strategy_->evaluate();
+  if (plan_->device) r.figures = plan_->device->request_evaluation(strategy_->local_model());
+  const auto judged = r.figures         ? pending_evaluation::unknown
+                      : plan_->external ? plan_->external->evaluate(id_, r.model, number_)
+                                        : strategy_->evaluate();
   r.evaluated = true;
   r.loss = judged.loss;
   r.accuracy = judged.accuracy;

@@ -26,7 +26,7 @@ class participant {
   [[nodiscard]] messages::node_id id() const { return id_; }
   /// Empty where the strategy cannot save it.
   [[nodiscard]] std::vector<std::byte> strategy_state() const;
-  /// Whether firmware or a trainer actor is making its update.
+  /// Whether firmware, a trainer actor or a device is making its update.
   [[nodiscard]] bool has_delegated_work() const {
     return telling_ == telling::delegated || has_asked_ahead_;
   }
@@ -40,7 +40,7 @@ class participant {
     conspired,  ///< Held back until the conspiracy has forged it.
     awaited,    ///< The particle that is to make it is on its way here.
     withheld,   ///< Nobody is told, not even when asked.
-    delegated,  ///< A firmware agent or a trainer actor is making it.
+    delegated,  ///< A firmware agent, a trainer actor or a device is making it.
   };
   enum class timer : unsigned char {
     work,     ///< The emulated work ends.
@@ -132,7 +132,7 @@ class participant {
   std::vector<refused_proposal> refused_;
 
  private:
-  /// Null unless firmware or a trainer actor does its work.
+  /// Null unless firmware, a trainer actor or a device does its work.
   [[nodiscard]] std::shared_ptr<remote_worker> worker() const;
   void work_or_rest(effects& out);
   void stand_still();

@@ -75,6 +75,10 @@ struct run_counters {
   /// In one process: the root's last closed round and its model, for when it is restarted.
   std::atomic<std::shared_ptr<const struct root_state>> last_root;
   std::shared_ptr<update_tally> updates;  ///< Set before the run; null in one process.
+  // The training of a device.
+  std::atomic<std::uint64_t> device_batches{0};
+  std::atomic<std::uint64_t> device_requests{0};
+  std::atomic<std::uint64_t> device_batch_size{0};  ///< The requests in the last batch.
 };
 
 /// What a run resumes from: the last state that each member had saved when `round` closed.
@@ -276,6 +280,7 @@ struct plan {
   std::uint64_t test_examples = 0;  ///< Behind `evaluate_on_test`.
   std::string schema_hash{};        ///< Of a table's typed schema, for the signed record.
   std::shared_ptr<class board_gateway> boards{};  ///< Null without `agents`.
+  std::shared_ptr<class device_queue> device{};   ///< Null where the nodes train on the processor.
 
   /// Whether nodes take substitutes and fetch states, and aggregators move.
   [[nodiscard]] bool heals() const {

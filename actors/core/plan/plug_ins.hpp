@@ -22,6 +22,7 @@
 #include "optimizers/strategy.hpp"
 
 namespace starling::optimizers {
+class compute_device;
 class environment;
 class layer;
 struct layer_shape;
@@ -96,7 +97,8 @@ struct plug_ins {
   /// Makes the layer `embed_text onnx`.
   std::function<std::unique_ptr<const optimizers::layer>(const optimizers::layer_shape&)>
       embedder{};
-  std::shared_ptr<optimizers::matrix_device> device{};  ///< For the learners' large products.
+  /// The device that `strategy.device` names, once it has been opened.
+  std::shared_ptr<optimizers::compute_device> device{};
   std::shared_ptr<const optimizers::server_step> server{};
   /// Whether `learner` or `strategies` stand for clients in another language. These train on their
   /// own data, and their `adopt` does nothing but store the model.

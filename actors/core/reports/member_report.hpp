@@ -14,6 +14,7 @@
 
 namespace starling::actors {
 
+class pending_evaluation;
 struct root_state;
 struct search_step;
 
@@ -107,6 +108,9 @@ struct member_report {
   std::shared_ptr<const search_step> search{};  ///< A shared search takes no snapshots.
   /// Of `accepted`: those that stood in for a board without an update. Not in snapshots.
   std::uint32_t stand_ins = 0;
+  /// Gives `loss` and `accuracy`, where they are NaN, once a device has answered. Null on virtual
+  /// time.
+  std::shared_ptr<pending_evaluation> figures{};
 
   /// Those of `accepted` that are real updates.
   [[nodiscard]] std::uint64_t updates() const {

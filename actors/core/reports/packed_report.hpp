@@ -17,12 +17,12 @@ class packed_report {
     auto& [member, round, what, accepted, bytes, worked, train_score, evaluated, loss, accuracy,
            model, positions, state, memory, refused, counted, held_for_liars, committed, failure,
            missing, extras, disputed, senders, replica, state_rest, totals, trained_in,
-           repeats_until, is_fetched, masked, search, stand_ins] = report;
+           repeats_until, is_fetched, masked, search, stand_ins, pending] = report;
     const auto are_empty = [](const auto&... parts) { return (parts.empty() && ...); };
     if (!are_empty(positions, state, memory, refused, counted, failure, missing, extras, disputed,
                    senders, trained_in) ||
         repeats_until.value > 0 || is_fetched || held_for_liars > 0 || stand_ins > 0 || committed ||
-        replica || state_rest || totals || search || masked != masked_update::none) {
+        replica || state_rest || totals || search || pending || masked != masked_update::none) {
       whole_ = std::make_unique<member_report>(std::move(report));
       return;
     }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <vector>
 
+#include "optimizers/core/gradient/compute_device.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/core/models/zoo.hpp"
 
@@ -91,21 +92,40 @@ void memory_guard::require_fit(const plan& run, const workload& sizes, std::size
   if (problem && problem->certain) throw invalid_swarm(problem->key, problem->text);
 }
 
+void memory_guard::require_fit_on(const optimizers::compute_device& device, const plan& run) const {
+  const auto process = process_in(run, 1);
+  if (!process || !sizes_) return;
+  const auto needed = estimate_memory(run, *sizes_, *process).device_certain;
+  if (needed <= device.memory_bytes()) return;
+  throw invalid_swarm("strategy.device",
+                      "the run needs at least " + optimizers::byte_size_text(needed) + " on " +
+                          device.name() + ", which has " +
+                          optimizers::byte_size_text(device.memory_bytes()) +
+                          "\nhint: use fewer nodes, a smaller model or more strategy.micro_batches",
+                      {run_cause::out_of_memory});
+}
+
 std::string memory_guard::warning(const plan& run, std::size_t threads) const {
   const auto problem = check(run, threads);
   return problem ? problem->text : std::string();
 }
 
-std::optional<memory_problem> memory_guard::check(const plan& run, std::size_t threads) const {
+std::optional<process_choice> memory_guard::process_in(const plan& run, std::size_t threads) const {
   process_choice process{.threads = threads};
   if (!host_.empty()) {
     const auto& hosts = run.options.hosts.list;
     const auto found = std::ranges::find(hosts, host_, &host_options::name);
-    if (found == hosts.end()) return std::nullopt;  // which is reported when the host joins
+    if (found == hosts.end()) return std::nullopt;
     process.host = static_cast<std::size_t>(found - hosts.begin());
   }
-  if (sizes_) return check_fit(run.options, estimate_memory(run, *sizes_, process), available_);
-  auto needed = estimate_memory(run, workload_of_clients(run.initial.size()), process);
+  return process;
+}
+
+std::optional<memory_problem> memory_guard::check(const plan& run, std::size_t threads) const {
+  const auto process = process_in(run, threads);
+  if (!process) return std::nullopt;
+  if (sizes_) return check_fit(run.options, estimate_memory(run, *sizes_, *process), available_);
+  auto needed = estimate_memory(run, workload_of_clients(run.initial.size()), *process);
   needed.certain = 0;  // the initial parameters exist already
   return check_fit(run.options, needed, optimizers::measure_memory());
 }

@@ -33,11 +33,17 @@ class memory_guard {
   /// Throws: invalid_swarm if the run cannot fit, with any number of threads.
   void require_fit(const plan& run, const workload& sizes, std::size_t threads);
 
+  /// After `require_fit`. Throws: invalid_swarm if the run cannot fit into that device's memory.
+  void require_fit_on(const optimizers::compute_device& device, const plan& run) const;
+
   /// To be called just before the first round. Empty unless the estimated peak does not fit. If
   /// `require_fit` was not called, the members bring their own model, which is not counted.
   [[nodiscard]] std::string warning(const plan& run, std::size_t threads) const;
 
  private:
+  /// None for a host that is not listed, which is reported when it joins.
+  [[nodiscard]] std::optional<process_choice> process_in(const plan& run,
+                                                         std::size_t threads) const;
   [[nodiscard]] std::optional<memory_problem> check(const plan& run, std::size_t threads) const;
 
   std::string host_;

@@ -1,6 +1,7 @@
 #include "actors/core/resources/memory_estimate.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <initializer_list>
 #include <string>
 
@@ -69,6 +70,27 @@ double certain_trainers(const plan& run, const workload& sizes, const process_lo
   return load.on_host || uncertain > 0 ? 0 : 1;
 }
 
+/// Moves to the device what the steps hold. The models count on both sides, since evaluations,
+/// checkpoints and other hosts may need them in the process.
+void move_to_device(memory_estimate& memory, const plan& run, const workload& sizes,
+                    const process_load& load, const training_memory& training) {
+  const double model = static_cast<double>(sizes.parameters) * sizeof(float);
+  const double update = static_cast<double>(sizes.trained) * sizeof(float);
+  const double moments = load.trainers * training.moments;
+  const double in_round =
+      std::min(load.trainers, std::ceil(load.nodes * run.options.rounds.sample));
+  // A round's new moments exist beside the old ones.
+  memory.device = memory.data + memory.models + memory.optimizer +
+                  whole_bytes(in_round * (training.moments + *sizes.device_step));
+  const double trainers = certain_trainers(run, sizes, load);
+  memory.device_certain = whole_bytes(model + trainers * (training.moments + update) +
+                                      (trainers > 0 ? *sizes.device_step : 0));
+  memory.device = std::max(memory.device, memory.device_certain);
+  memory.optimizer -= std::min(memory.optimizer, whole_bytes(moments));
+  memory.gradients = memory.activations = 0;
+  memory.certain = whole_bytes(model);
+}
+
 }  // namespace
 
 std::array<memory_estimate::part, 7> memory_estimate::parts() const {
@@ -123,6 +145,7 @@ memory_estimate estimate_memory(const plan& run, const workload& sizes,
   const double step = trainers > 0 ? sizes.step_certain : 0;
   memory.certain =
       whole_bytes(static_cast<double>(sizes.parameters) * sizeof(float) + trainers * each + step);
+  if (sizes.device_step) move_to_device(memory, run, sizes, load, training);
   return memory;
 }
 

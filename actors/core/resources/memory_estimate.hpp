@@ -21,6 +21,9 @@ struct memory_estimate {
   /// Of the last five, what any run that reaches its end holds at one time, with any number of
   /// threads: a lower bound, where the others are estimates.
   std::uint64_t certain = 0;
+  /// On its GPU, so no part of the peak: with all nodes side by side, and at least. 0 without one.
+  std::uint64_t device = 0;
+  std::uint64_t device_certain = 0;
 
   struct part {
     std::string_view name;

@@ -76,7 +76,7 @@ void require_memory_for_population(const swarm_options& options, std::size_t dim
 }
 
 void require_memory_for_round(const plan& run) {
-  if (run.codec) return;  // updates are kept packed
+  if (run.codec || run.device) return;  // updates are kept packed, or elsewhere
   const auto& options = run.options;
   const auto here = static_cast<double>(run.home ? run.nodes_here() : fewest_nodes_here(options));
   const auto working = static_cast<std::size_t>(here * options.rounds.sample);

@@ -8,6 +8,7 @@
 #include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/core/models/catalogue.hpp"
 #include "optimizers/core/models/mlp.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::actors {
 
@@ -66,7 +67,22 @@ workload workload_of(const prepared& known, const plug_ins& own) {
   sizes.step = activations_of(*model, examples_at_once(most, work));
   sizes.step_certain = activations_of(*model, examples_at_once(fewest, work)).stored;
   sizes.steps_in_place = dynamic_cast<const optimizers::mlp*>(model.get()) != nullptr;
+  if (work.device != strategy::device::cpu) {
+    require_device_support(*known.learned);
+    sizes.device_step = static_cast<double>(optimizers::modules().working_bytes(
+        *known.learned, std::clamp<std::size_t>(most, 1, std::max<std::size_t>(work.batch, 1)),
+        work.micro_batches));
+  }
   return sizes;
+}
+
+void require_device_support(const optimizers::model& learned) {
+  const auto& unsupported_part = optimizers::modules().unsupported_part;
+  if (!unsupported_part) throw invalid_swarm("strategy.device", unsupported_part.why_missing());
+  if (const auto part = unsupported_part(learned)) {
+    throw invalid_swarm("strategy.device",
+                        "a device cannot compute " + *part + "\nhint: use strategy.device: cpu");
+  }
 }
 
 workload workload_of_clients(std::size_t parameters) {

@@ -20,10 +20,15 @@ struct workload {
   std::optional<strategy::gradient> optimizer{};
   bool steps_in_place = false;  ///< Plain SGD needs no gradient buffer for this model.
   std::size_t idle_nodes = 0;   ///< Those without examples, which never allocate an update.
+  /// What the steps of one node need on the device while they run; none: there is no device.
+  std::optional<double> device_step{};
 };
 
 /// `known` has its options, data and model; `shares` may be empty.
 workload workload_of(const prepared& known, const plug_ins& own);
+
+/// Throws: invalid_swarm, which names what a device cannot compute of this model.
+void require_device_support(const optimizers::model& learned);
 
 /// Of members that bring their own model and data, such as Python clients.
 workload workload_of_clients(std::size_t parameters);

@@ -45,6 +45,7 @@ constexpr auto all_actor_traits = std::to_array<actor_traits>({
     {.kind = actor_kind::coordinator, .name = "coordinator", .runs_user_code = true},
     {.kind = actor_kind::particle, .name = "particle", .runs_user_code = true},
     {.kind = actor_kind::radio_link, .name = "radio_link", .runs_user_code = true},
+    {.kind = actor_kind::device, .name = "device"},
 });
 static_assert(all_actor_traits.size() == actor_kinds &&
               std::ranges::is_sorted(all_actor_traits, std::less_equal(), &actor_traits::kind));

@@ -42,8 +42,9 @@ enum class actor_kind : unsigned char {
   coordinator,
   particle,
   radio_link,
+  device,
 };
-inline constexpr std::size_t actor_kinds = static_cast<std::size_t>(actor_kind::radio_link) + 1;
+inline constexpr std::size_t actor_kinds = static_cast<std::size_t>(actor_kind::device) + 1;
 
 struct actor_traits {
   actor_kind kind;

@@ -2,6 +2,7 @@
 
 #include <exception>
 
+#include "actors/core/device/device_queue_driver.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/node/member_actor.hpp"
 #include "actors/core/reports/search_run.hpp"
@@ -147,6 +148,8 @@ member_handle supervisor_actor::spawn_member(node_id id, std::size_t incarnation
 void supervisor_actor::crashed(const caf::down_msg& what) {
   if (!what.reason || what.reason == caf::exit_reason::user_shutdown) return;
   if (ends_with_run(*wires_->shared)) return;
+  // A member that has lost its state must not go on, or be saved, because its device has failed.
+  if (const auto& device = wires_->shared->device) device->model().throw_if_failed();
   const auto members = static_cast<std::uint32_t>(wires_->shared->graph->members());
   for (std::uint32_t i = 0; i < members; ++i) {
     const node_id id{i};

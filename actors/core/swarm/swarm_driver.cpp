@@ -15,6 +15,8 @@
 
 #include "actors/core/adversary/conspiracy_actor.hpp"
 #include "actors/core/checkpoint/save_schedule.hpp"
+#include "actors/core/device/device_actor.hpp"
+#include "actors/core/device/device_queue_driver.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/work_signal_driver.hpp"
 #include "actors/core/jury/suspicion.hpp"
@@ -225,6 +227,7 @@ struct running_actors {
     if (wires->shared->external) wires->shared->external->disconnect_actors();
     if (wires->shared->boards) wires->shared->boards->disconnect();
     take_down(*wires);
+    if (wires->shared->device) wires->shared->device->disconnect();
     if (wires->shared->search) wires->shared->search->disconnect();
   }
 
@@ -276,6 +279,12 @@ void warn_of_late_failure(const actor_owner& owner, run_result& result) try {
               "an actor failed after the last round: " + failure_text(std::current_exception()));
 }
 
+/// Throws if the device has failed. The result outlives the run, and is to hold none of its memory.
+void leave_device(const device_queue& device, run_result& result) {
+  device.model().throw_if_failed();
+  result.model = messages::tensor(result.model.values());
+}
+
 /// The result; or the plan that has ended, where its successor goes on.
 using stage_end = std::variant<run_result, std::shared_ptr<const plan>>;
 
@@ -303,9 +312,14 @@ void spawn_monitor(running_actors& run, const run_settings& settings,
       if (told) told(r);
     };
   }
+  // It waits for a device's evaluations and downloads.
+  const bool may_block = wires.shared->device && !settings.virtual_time;
   wires.monitor = spawn_actor<monitor_actor>(
-      *wires.owner, {actor_kind::monitor}, wires.shared, std::move(on_round), std::move(on_refusal),
-      std::move(on_checkpoint), std::move(outcome), wires.batches, std::move(to_hosts));
+      *wires.owner,
+      {actor_kind::monitor, on_failure::escalate,
+       may_block ? actor_start::on_own_thread : actor_start::at_once},
+      wires.shared, std::move(on_round), std::move(on_refusal), std::move(on_checkpoint),
+      std::move(outcome), wires.batches, std::move(to_hosts));
 }
 
 stage_end run_actors(plan description, const run_settings& settings, const work_signal& signal,
@@ -329,6 +343,7 @@ stage_end run_actors(plan description, const run_settings& settings, const work_
                                       wires->members, wires->monitor);
   }
   connect_external_members(*wires, settings);
+  if (shared->device && !simulated) spawn_device_actor(*wires);
   if (shared->boards) modules().spawn_radio_links(*wires);
   const supervisor_handle supervisor = spawn_actor<supervisor_actor>(
       owner, {actor_kind::supervisor}, std::shared_ptr<const wiring>(wires),
@@ -357,6 +372,7 @@ stage_end run_actors(plan description, const run_settings& settings, const work_
   auto result = done.get();
   owner.throw_if_failed();
   signal.failure().rethrow_if_any();
+  if (shared->device) leave_device(*shared->device, result);
   modules().after_run(*shared, result);
   if (collect_legacies(*shared)) {
     run.end();

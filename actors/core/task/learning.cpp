@@ -7,8 +7,10 @@
 #include "actors/core/adversary/late_poisoner.hpp"
 #include "actors/core/checkpoint/held_out_record.hpp"
 #include "actors/core/checkpoint/saved_reader.hpp"
+#include "actors/core/device/device_queue_driver.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
+#include "actors/core/task/device_plan.hpp"
 #include "actors/core/task/federated.hpp"
 #include "actors/core/task/held_out_rule.hpp"
 #include "actors/core/task/pretrained_task.hpp"
@@ -263,7 +265,6 @@ void add_learners(prepared& out, const plug_ins& own) {
   keep_held_out_rows(run, out.data, own.resumed.get());
   split_off_validation(out);
   out.learned = model_for(o, own, out.data);
-  if (own.device) out.data.remarks.push_back("large products go to " + own.device->name());
   const auto data = evaluated_part(out.data, o);
   auto divided = divide(data, run);
   for (const auto& share : divided) out.shares.push_back(share.size());
@@ -278,6 +279,7 @@ void add_learners(prepared& out, const plug_ins& own) {
   if (!own.learner) leave_out_fixed(out, *how);
   const auto learned = out.learned;  // by each node; what travels may be less, or more
   const auto start = run.initial;
+  plan_device(out, own, data);
   const auto shares = std::make_shared<const optimizers::shares>(std::move(divided));
   auto learner = own.learner ? own.learner : library_learner(out, *how, shares);
   run.dimension = run.initial.size();
@@ -294,9 +296,9 @@ void add_learners(prepared& out, const plug_ins& own) {
     learner = modules().with_row_privacy(out, *learned, *how, std::move(learner));
   add_validation(out);
   const auto judged = data.validation ? data.validation : data.test;
-  run.evaluate = optimizers::test_evaluator(out.learned, judged, o.evaluation.samples);
+  run.evaluate = evaluator_for(out, *learned, judged);
   if (data.validation && data.test) {
-    run.evaluate_on_test = optimizers::test_evaluator(out.learned, data.test, o.evaluation.samples);
+    run.evaluate_on_test = evaluator_for(out, *learned, data.test);
     run.test_examples =
         std::min(data.test->size(), o.evaluation.samples > 0 ? o.evaluation.samples : SIZE_MAX);
   }
@@ -312,11 +314,11 @@ void add_learners(prepared& out, const plug_ins& own) {
   const auto taint = poisoner(out, own, data);
   const auto make = [=, train = data.train, test = judged, seed = o.seed,
                      test_max = o.evaluation.samples, threads = run.learning_threads,
-                     device = own.device](node_id id, bool poisoned) {
+                     device = run.device](node_id id, bool poisoned) {
     optimizers::shard examples{train, (*shares)[id.value]};
     if (poisoned) taint(examples, id);
     return learner({learned, std::move(examples), test, start},
-                   {id, seed, test_max, *threads, device});
+                   {id, seed, test_max, *threads, device ? device->learner_of(id) : nullptr});
   };
   run.strategies = [make, taint, o](node_id id) -> std::unique_ptr<optimizers::strategy> {
     const bool poisons = taint && is_adversary(o, id);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/core/task/learning.hpp"
+#include "messages/types/device_arithmetic.hpp"
 
 namespace starling::actors {
 
@@ -30,8 +31,7 @@ class partial_step final : public server_step {
         return std::clamp(i, first, first + out.size()) - first;
       };
       const std::size_t from = within(block.offset), until = within(block.offset + block.size());
-      std::ranges::copy(in.combined.values().subspan(from, until - from),
-                        out.mutate().subspan(from).begin());
+      out = messages::with_range(std::move(out), from, in.combined, from, until - from);
     }
     return out;
   }

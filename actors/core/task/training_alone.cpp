@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/device/device_queue_driver.hpp"
 #include "actors/core/external/asynchronous_member_driver.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
@@ -81,7 +82,10 @@ void plan_training_alone(plan& run, personal_models nodes, const strategy::gradi
       const auto& own = (*nodes.shares)[i];
       if (!ended.lives_here({i}) || own.empty()) continue;
       const auto learner = optimizers::make_learner(
-          how, {nodes.whole, {nodes.data.train, own}, nullptr, start}, {{i}, ended.options.seed});
+          how, {nodes.whole, {nodes.data.train, own}, nullptr, start},
+          {.node = {i},
+           .seed = ended.options.seed,
+           .device = ended.device ? ended.device->learner_of({i}) : nullptr});
       alone.models[i] = trained_alone(*learner, result, interrupt);
     }
     result.sites = alone.beside(nodes.shared ? nodes.shared->whole_of(result.model) : result.model,

@@ -1,3 +1,4 @@
+#include <charconv>
 #include <limits>
 
 #include "deploy/config/key.hpp"
@@ -165,6 +166,39 @@ void add_steps(std::vector<key>& all) {
                [](auto& s) -> decltype(&s.weight_decay) { return &s.weight_decay; }));
 }
 
+/// `cpu`, `opencl` or `cuda`, and after the last two perhaps a number: `cuda:1`.
+value<strategy::local_work> device_choice() {
+  using strategy::device;
+  const auto kind =
+      one_of<device>({{"cpu", device::cpu}, {"opencl", device::opencl}, {"cuda", device::cuda}});
+  const auto read = [kind](const node& from, const std::filesystem::path& folder,
+                           strategy::local_work& into) -> outcome {
+    const auto colon = from.text.find(':');
+    node part = from;
+    part.text = from.text.substr(0, colon);
+    if (auto wrong = kind.read(part, folder, into.device)) return wrong;
+    into.device_number = 0;
+    if (colon == std::string::npos) return std::nullopt;
+    constexpr std::uint32_t number_max = 255;
+    std::uint32_t number = 0;
+    const char* const end = from.text.data() + from.text.size();
+    const auto parsed = std::from_chars(from.text.data() + colon + 1, end, number);
+    if (into.device == device::cpu || parsed.ec != std::errc() || parsed.ptr != end ||
+        number > number_max) {
+      return complain(from, describe(from) + " names no device",
+                      kind.accepted + ", or opencl:N or cuda:N with N from 0 to 255");
+    }
+    into.device_number = number;
+    return std::nullopt;
+  };
+  const auto write = [kind](const strategy::local_work& work) {
+    const bool has_number = work.device_number > 0 && work.device != device::cpu;
+    const auto word = kind.write(work.device);
+    return has_number ? quoted(word + ':' + std::to_string(work.device_number)) : word;
+  };
+  return {kind.type, kind.accepted, read, write};
+}
+
 void add_work(std::vector<key>& all) {
   constexpr auto member = &swarm_options::strategy;
   all.push_back(held_key({"strategy.command", set_by::file, hold::on_resume, scope::training},
@@ -223,12 +257,12 @@ void add_work(std::vector<key>& all) {
       "Class weights for the training loss: a list such as `[fraud: 20]` (other classes have "
       "weight 1), or `balanced`, which gives all classes the same total weight.",
       member, [](auto& s) -> decltype(&s.work.class_weights) { return &s.work.class_weights; }));
-  using strategy::device;
   all.push_back(held_key(
-      {"strategy.device", set_by::request, hold::free, scope::training},
-      one_of<device>({{"cpu", device::cpu}, {"opencl", device::opencl}, {"cuda", device::cuda}}),
-      "The device that computes large matrix products. It may differ between hosts.", member,
-      [](auto& s) -> decltype(&s.work.device) { return &s.work.device; }));
+      {"strategy.device", set_by::request, hold::free, scope::training}, device_choice(),
+      "Where the nodes of a process train. `cuda:1` or `opencl:1` names a GPU by its number, from "
+      "0. It may differ between hosts.",
+      member,
+      [](auto& s) -> decltype(static_cast<void>(s.work.device), &s.work) { return &s.work; }));
 }
 
 void add_schedule(std::vector<key>& all) {

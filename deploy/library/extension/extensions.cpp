@@ -1,7 +1,6 @@
 #include "deploy/library/extension/extensions.hpp"
 
 #include <algorithm>
-#include <stdexcept>
 #include <utility>
 #include <variant>
 
@@ -67,23 +66,6 @@ void extensions::install() const {
 
 namespace starling::deploy {
 
-namespace {
-
-/// Null for the processor. Throws: invalid_swarm.
-std::shared_ptr<optimizers::matrix_device> device_for(const strategy::options& options) {
-  const auto how = optimizers::local_optimizer(options);
-  const auto device = how ? optimizers::work_of(*how).device : strategy::device::cpu;
-  if (device == strategy::device::cpu) return nullptr;
-  try {
-    return device == strategy::device::opencl ? optimizers::modules().open_opencl()
-                                              : optimizers::modules().open_cuda();
-  } catch (const std::runtime_error& why) {
-    throw invalid_swarm("strategy.device", why.what());
-  }
-}
-
-}  // namespace
-
 actors::plug_ins plug_ins_for(const swarm_options& options, actors::plug_ins own) {
   if (options.script.enabled() && !own.strategies && !options.split.enabled()) {
     throw invalid_swarm("script.file",
@@ -113,7 +95,6 @@ actors::plug_ins plug_ins_for(const swarm_options& options, actors::plug_ins own
   if (network != nullptr && !network->embedder.empty() && !own.embedder) {
     own.embedder = optimizers::modules().onnx_embedder(network->embedder);
   }
-  if (!own.device) own.device = device_for(options.strategy);
   std::size_t found = 0;
   for (const auto& kind : installed()) {
     const auto* settings = settings_of(*kind, options);

@@ -3,6 +3,7 @@
 #include "actors/metrics/activity_metrics_driver.hpp"
 #include "actors/metrics/checkpoint_metrics_driver.hpp"
 #include "actors/metrics/collector_driver.hpp"
+#include "actors/metrics/device_metrics_driver.hpp"
 #include "actors/metrics/swarm_metrics_driver.hpp"
 #include "actors/system/user_state_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
@@ -88,6 +89,10 @@ class metrics_service final : public run_service {
     awaits_scrape_ = state_.wishes.metrics.has_value();
     if (!settings.virtual_time) show_activity(state_.ready.run);
     if (settings.on_checkpoint) metrics_->show(checkpoints_);
+    if (state_.ready.run.device) {
+      device_ = std::make_shared<actors::device_metrics>(state_.ready.run);
+      metrics_->show(device_);
+    }
     settings.on_round = [this, next = std::move(settings.on_round),
                          counters = state_.ready.run.counters](const round_report& r) {
       const bool hidden = state_.options.privacy.hides_test_set();
@@ -125,6 +130,7 @@ class metrics_service final : public run_service {
   std::shared_ptr<actors::checkpoint_metrics> checkpoints_ =
       std::make_shared<actors::checkpoint_metrics>();
   std::shared_ptr<actors::activity_metrics> activity_;
+  std::shared_ptr<actors::device_metrics> device_;
   messages::first_failure sampler_failure_;
   std::jthread sampler_;
 };

@@ -28,10 +28,9 @@ class variate_learner : public wrapping_strategy<gradient_learner> {
   variate_learner(const starling::strategy::gradient& how, learning_task task,
                   const learner_options& options, variate_options shared)
       : wrapping_strategy(nullptr),
-        tilted_(std::make_shared<tilted_model>(task.learned)),
+        tilted_(tilted_model::wrap(task)),
         adopted_(std::move(shared.start)),
         drawn_(shared.drawn) {
-    task.learned = tilted_;
     inner_ = make_gradient_learner(how, std::move(task), options);
   }
 
@@ -40,11 +39,7 @@ class variate_learner : public wrapping_strategy<gradient_learner> {
     const terms t = terms_of(round);
     const auto x = adopted_.values().first(d);
     const auto joint = adopted_.values().subspan(d);
-    own_.resize(d);
-    auto tilt = tensor::uninitialised(d);
-    std::ranges::transform(joint, own_, tilt.mutate().begin(),
-                           [t](float c, float own) { return t.tilt * (own - t.joint * c); });
-    tilted_->set(std::move(tilt));
+    tilted_->set(tilt_for(t));
     proposal out = inner_->propose(round);
     tilted_->set({});
     out.base = adopted_;
@@ -57,6 +52,11 @@ class variate_learner : public wrapping_strategy<gradient_learner> {
       y[i] += t.ahead * y[d + i];
     });
     return out;
+  }
+  void request_steps(round_number round) final {
+    tilted_->set(tilt_for(terms_of(round)));
+    inner_->request_steps(round);
+    tilted_->set({});
   }
   void adopt(const messages::combination& heard, round_number round) final {
     const std::size_t d = tilted_->dimension();
@@ -83,6 +83,15 @@ class variate_learner : public wrapping_strategy<gradient_learner> {
   [[nodiscard]] virtual terms terms_of(round_number round) const = 0;
 
  private:
+  [[nodiscard]] tensor tilt_for(const terms& t) {
+    const std::size_t d = tilted_->dimension();
+    own_.resize(d);
+    auto tilt = tensor::uninitialised(d);
+    std::ranges::transform(adopted_.values().subspan(d), own_, tilt.mutate().begin(),
+                           [t](float c, float own) { return t.tilt * (own - t.joint * c); });
+    return tilt;
+  }
+
   std::shared_ptr<tilted_model> tilted_;
   tensor adopted_;
   float drawn_;

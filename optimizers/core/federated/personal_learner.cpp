@@ -56,21 +56,24 @@ class ditto_learner final : public wrapping_strategy<> {
   ditto_learner(std::unique_ptr<strategy> joint, const starling::strategy::gradient& how,
                 learning_task task, const learner_options& options, personal_sink show)
       : wrapping_strategy(std::move(joint)),
-        tilted_(std::make_shared<tilted_model>(task.learned)),
+        tilted_(tilted_model::wrap(task)),
         pull_(work_of(how).ditto),
         show_(std::move(show)) {
-    task.learned = tilted_;
     own_ = make_learner(how, std::move(task), options);
   }
 
   proposal propose(round_number round) override {
-    tensor tilt(inner_->parameters().values().first(tilted_->dimension()));
-    for (float& w : tilt.mutate()) w *= -pull_;
-    tilted_->set(std::move(tilt), pull_);
+    pull_to_joint_model();
     go_on_from(*own_, own_->propose(round).parameters, round);
     tilted_->set({});
     show_(own_->parameters());
     return inner_->propose(round);
+  }
+  void request_steps(round_number round) override {
+    pull_to_joint_model();
+    own_->request_steps(round);
+    tilted_->set({});
+    inner_->request_steps(round);
   }
   [[nodiscard]] messages::sample_count worked() const override {
     return {inner_->worked().value + own_->worked().value};
@@ -82,6 +85,12 @@ class ditto_learner final : public wrapping_strategy<> {
   }
 
  private:
+  void pull_to_joint_model() {
+    tensor tilt(inner_->parameters().values().first(tilted_->dimension()));
+    for (float& w : tilt.mutate()) w *= -pull_;
+    tilted_->set(std::move(tilt), pull_);
+  }
+
   std::shared_ptr<tilted_model> tilted_;
   float pull_;
   personal_sink show_;

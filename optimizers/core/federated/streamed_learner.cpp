@@ -28,6 +28,10 @@ void streamed_learner::work_ahead() {
   go_on_from(*inner_, std::move(done.parameters), round);
 }
 
+void streamed_learner::request_steps(messages::round_number round) {
+  inner_->request_steps(owed_.value > 0 ? owed_ : round);
+}
+
 void streamed_learner::adopt(const messages::combination& heard, messages::round_number round) {
   STARLING_ASSERT(heard.parameters.size() == joint_.size(),
                   "the combination has another number of parameters than the model");

@@ -26,6 +26,7 @@ class streamed_learner final : public wrapping_strategy<> {
 
   proposal propose(messages::round_number round) override;
   void work_ahead() override;
+  void request_steps(messages::round_number round) override;
   void adopt(const messages::combination& heard, messages::round_number round) override;
   /// The swarm's model as the member knows it.
   [[nodiscard]] messages::tensor parameters() const override { return joint_; }

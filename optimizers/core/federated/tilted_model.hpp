@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "optimizers/core/models/model.hpp"
+#include "optimizers/core/gradient/gradient_learner.hpp"
 
 namespace starling::optimizers {
 
@@ -14,18 +14,25 @@ class tilted_model final : public model {
  public:
   explicit tilted_model(std::shared_ptr<const model> level) : level_(std::move(level)) {}
 
+  /// Puts a tilted model in the place of the task's.
+  static std::shared_ptr<tilted_model> wrap(learning_task& task) {
+    auto tilted = std::make_shared<tilted_model>(task.learned);
+    task.learned = tilted;
+    task.correction = {tilted, &tilted->added_};
+    return tilted;
+  }
+
   /// `tilt`: d; empty between rounds, when it takes no memory.
   void set(messages::tensor tilt, float pull = 0) {
-    tilt_ = std::move(tilt);
-    pull_ = pull;
-    blocks_ = tilt_.empty() ? std::vector<parameter_block>() : layout();
+    added_ = {std::move(tilt), pull};
+    blocks_ = added_.tilt.empty() ? std::vector<parameter_block>() : layout();
   }
 
   double gradient(std::span<const float> parameters, const batch& examples,
                   std::span<float> gradient) const override {
     const double loss = level_->gradient(parameters, examples, gradient);
-    const auto tilt = tilt_.values();
-    const float pull = pull_;
+    const auto tilt = added_.tilt.values();
+    const float pull = added_.pull;
     for (const auto& block : blocks_) {
       const std::size_t end = block.observed ? 0 : block.offset + block.size();
       for (std::size_t i = block.offset; i < end; ++i)
@@ -46,8 +53,7 @@ class tilted_model final : public model {
 
  private:
   std::shared_ptr<const model> level_;
-  messages::tensor tilt_;
-  float pull_ = 0;
+  gradient_correction added_;
   std::vector<parameter_block> blocks_;
 };
 

@@ -23,8 +23,10 @@ class wrapping_strategy : public strategy {
     inner_->adopt(heard, round);
   }
   void work_ahead() override { inner_->work_ahead(); }
+  void request_steps(messages::round_number round) override { inner_->request_steps(round); }
   [[nodiscard]] evaluation evaluate() const override { return inner_->evaluate(); }
   [[nodiscard]] messages::tensor parameters() const override { return inner_->parameters(); }
+  [[nodiscard]] messages::tensor local_model() const override { return inner_->local_model(); }
   [[nodiscard]] messages::sample_count worked() const override { return inner_->worked(); }
   bool exchange(state& s) override { return inner_->exchange(s); }
 

@@ -1,7 +1,9 @@
 #include "optimizers/core/gradient/adam.hpp"
 
 #include <cmath>
+#include <utility>
 
+#include "optimizers/core/gradient/device_requests.hpp"
 #include "optimizers/core/gradient/learning_rate.hpp"
 #include "optimizers/core/machine/workspace.hpp"
 
@@ -40,8 +42,8 @@ double adam::step(const model& learned, std::span<float> parameters,
 }
 
 void adam::apply(std::span<float> parameters, std::span<const float> g) {
-  first_.resize(g.size());
-  second_.resize(g.size());
+  if (first_.size() != g.size()) first_ = messages::tensor(g.size());
+  if (second_.size() != g.size()) second_ = messages::tensor(g.size());
   beta1_power_ *= static_cast<double>(beta1_);
   beta2_power_ *= static_cast<double>(beta2_);
   const auto rate = static_cast<float>(static_cast<double>(learning_rate_) / (1 - beta1_power_));
@@ -51,8 +53,8 @@ void adam::apply(std::span<float> parameters, std::span<const float> g) {
   const float decay = decoupled_ ? 0 : weight_decay_;
   const float shrunk = decoupled_ ? 1 - learning_rate_ * weight_decay_ : 1;
   float* const w = parameters.data();
-  float* const m = first_.data();
-  float* const v = second_.data();
+  float* const m = first_.mutate().data();
+  float* const v = second_.mutate().data();
   for (std::size_t i = 0; i < g.size(); ++i) {
     const float slope = g[i] + decay * w[i];
     m[i] = keep1 * m[i] + (1 - keep1) * slope;
@@ -66,6 +68,24 @@ void adam::exchange(state& s, std::size_t dimension) {
   optimizers::exchange(s, second_, dimension);
   s.exchange(beta1_power_);
   s.exchange(beta2_power_);
+}
+
+void adam::describe(training_request& into) const {
+  into.rule = adam_steps{.rate = learning_rate_,
+                         .beta1 = beta1_,
+                         .beta2 = beta2_,
+                         .epsilon = epsilon_,
+                         .weight_decay = weight_decay_,
+                         .is_decoupled = decoupled_};
+  into.memory = {
+      .first = first_, .second = second_, .beta1_power = beta1_power_, .beta2_power = beta2_power_};
+}
+
+void adam::continue_from(optimizer_memory memory) {
+  first_ = std::move(memory.first);
+  second_ = std::move(memory.second);
+  beta1_power_ = memory.beta1_power;
+  beta2_power_ = memory.beta2_power;
 }
 
 }  // namespace starling::optimizers

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <vector>
-
 #include "optimizers/core/gradient/update_rule.hpp"
 
 namespace starling::optimizers {
@@ -22,6 +20,8 @@ class adam final : public update_rule {
   /// One step along a gradient that the caller has computed.
   void apply(std::span<float> parameters, std::span<const float> gradient);
   void exchange(state& s, std::size_t dimension) override;
+  void describe(training_request& into) const override;
+  void continue_from(optimizer_memory memory) override;
 
  private:
   float initial_rate_;
@@ -32,8 +32,8 @@ class adam final : public update_rule {
   float epsilon_;
   float weight_decay_;
   bool decoupled_ = false;
-  std::vector<float> first_;   ///< Mean of the gradients.
-  std::vector<float> second_;  ///< Mean of their squares.
+  messages::tensor first_;     ///< Mean of the gradients.
+  messages::tensor second_;    ///< Mean of their squares.
   double beta1_power_ = 1;     ///< beta1 to the number of steps.
   double beta2_power_ = 1;
 };

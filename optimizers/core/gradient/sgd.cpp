@@ -1,5 +1,8 @@
 #include "optimizers/core/gradient/sgd.hpp"
 
+#include <utility>
+
+#include "optimizers/core/gradient/device_requests.hpp"
 #include "optimizers/core/machine/workspace.hpp"
 
 namespace starling::optimizers {
@@ -21,12 +24,25 @@ double sgd::step(const model& learned, std::span<float> parameters, std::span<co
     for (std::size_t i = 0; i < g.size(); ++i) parameters[i] -= rate * g[i];
     return loss;
   }
-  velocity_.resize(g.size());
+  if (velocity_.size() != g.size()) velocity_ = messages::tensor(g.size());
+  const std::span<float> velocity = velocity_.mutate();
   for (std::size_t i = 0; i < g.size(); ++i) {
-    velocity_[i] = momentum * velocity_[i] + g[i];
-    parameters[i] -= rate * velocity_[i];
+    velocity[i] = momentum * velocity[i] + g[i];
+    parameters[i] -= rate * velocity[i];
   }
   return loss;
+}
+
+void sgd::describe(training_request& into) const {
+  into.rule = sgd_steps{.rate = rate_,
+                        .momentum = options_.momentum,
+                        .weight_decay = options_.weight_decay,
+                        .proximal = options_.proximal};
+  into.memory = {.first = velocity_};
+}
+
+void sgd::continue_from(optimizer_memory memory) {
+  velocity_ = std::move(memory.first);
 }
 
 }  // namespace starling::optimizers

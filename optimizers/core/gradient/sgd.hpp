@@ -1,7 +1,5 @@
 #pragma once
 
-#include <vector>
-
 #include "optimizers/core/gradient/learning_rate.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
 
@@ -39,6 +37,8 @@ class sgd final : public update_rule {
   void exchange(state& s, std::size_t dimension) override {
     optimizers::exchange(s, velocity_, dimension);
   }
+  void describe(training_request& into) const override;
+  void continue_from(optimizer_memory memory) override;
 
  private:
   [[nodiscard]] bool plain() const {
@@ -47,7 +47,7 @@ class sgd final : public update_rule {
 
   sgd_options options_;
   float rate_;  ///< In this round.
-  std::vector<float> velocity_;
+  messages::tensor velocity_;
 };
 
 }  // namespace starling::optimizers

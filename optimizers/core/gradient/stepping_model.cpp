@@ -78,7 +78,6 @@ double accumulate_in_pieces(const model& learned, std::span<const float> paramet
 
 stepping_model::stepping_model(std::shared_ptr<const model> whole, options o)
     : whole_(std::move(whole)), o_(std::move(o)) {
-  if (o_.device) o_.threads = nullptr;
   for (const auto& block : whole_->layout()) {
     if (block.observed) observed_.push_back({block.offset, block.size()});
   }
@@ -138,7 +137,6 @@ double stepping_model::accumulate(std::span<const float> parameters, const batch
 
 double stepping_model::gradient(std::span<const float> parameters, const batch& examples,
                                 std::span<float> gradient) const {
-  const device_scope until_return(o_.device.get());
   const double loss = accumulate(parameters, examples, gradient, [](range /*complete*/) {});
   seen_.clear();
   for (const range& r : observed_) {
@@ -161,7 +159,6 @@ double stepping_model::descend(std::span<float> parameters, const batch& example
                                float learning_rate) const {
   const bool needs_whole_gradient = o_.clip != 0 || !observed_.empty();
   if (needs_whole_gradient) return model::descend(parameters, examples, learning_rate);
-  const device_scope until_return(o_.device.get());
   const gradient_workspace memory(parameters.size());
   const std::span<float> sum = memory.values();
   return accumulate(parameters, examples, sum, [=](range r) {

@@ -6,7 +6,6 @@
 #include <span>
 #include <vector>
 
-#include "optimizers/core/kernels/device.hpp"
 #include "optimizers/core/models/model.hpp"
 
 namespace starling::optimizers {
@@ -27,14 +26,12 @@ class stepping_model final : public model {
     std::size_t micro_batches = 1;
     float clip = 0;          ///< The longest gradient, in the L2 norm; 0: any.
     side_by_side threads{};  ///< None: one micro-batch after the other.
-    /// For large products; null: the processor. With one, micro-batches follow each other.
-    std::shared_ptr<matrix_device> device{};
   };
   stepping_model(std::shared_ptr<const model> whole, options o);
 
   /// Whether a model's own gradient would do.
   [[nodiscard]] bool plain() const {
-    return o_.micro_batches == 1 && o_.clip == 0 && observed_.empty() && !o_.device;
+    return o_.micro_batches == 1 && o_.clip == 0 && observed_.empty();
   }
   /// Puts in their places what the last gradient has shown of the observed parameters: each goes a
   /// tenth of the way there.

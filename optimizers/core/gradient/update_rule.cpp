@@ -61,6 +61,14 @@ void exchange(state& s, std::vector<float>& memory, std::size_t dimension) {
   s.exchange(memory);
 }
 
+void exchange(state& s, messages::tensor& memory, std::size_t dimension) {
+  auto begun = static_cast<std::uint8_t>(!memory.empty());
+  s.exchange(begun);
+  if (!s.reading()) return s.write(memory.bytes());
+  memory = messages::tensor(begun != 0 ? dimension : 0);
+  s.exchange(memory.mutate());
+}
+
 std::unique_ptr<update_rule> make_update_rule(const starling::strategy::gradient& options) {
   return std::visit([](const auto& o) { return make_step_rule(o); }, options);
 }

@@ -11,6 +11,9 @@
 
 namespace starling::optimizers {
 
+struct optimizer_memory;
+struct training_request;
+
 /// How one batch changes the parameters, and what is remembered from batch to batch.
 ///
 /// The memory (momentum, moments) stays with the node over rounds: with one local step a round, the
@@ -29,10 +32,17 @@ class update_rule {
                             std::span<const float> adopted, const batch& examples);
   /// Writes down or takes over its memory of `dimension` parameters.
   virtual void exchange(state& s, std::size_t dimension) = 0;
+
+  /// For a device that takes the steps in its place: fills in the round's rates and the memory.
+  virtual void describe(training_request& into) const = 0;
+  /// Takes over the memory after those steps.
+  virtual void continue_from(optimizer_memory memory) = 0;
 };
 
 /// Writes down or takes over what is empty before the first step and of length `dimension` after.
 void exchange(state& s, std::vector<float>& memory, std::size_t dimension);
+/// The same bytes of a tensor, which may be on a device.
+void exchange(state& s, messages::tensor& memory, std::size_t dimension);
 
 /// What takes the local steps of a strategy; none where it follows no gradients.
 std::optional<starling::strategy::gradient> local_optimizer(

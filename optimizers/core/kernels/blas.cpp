@@ -16,7 +16,7 @@
 #include <cstdlib>
 
 #include "optimizers/core/kernels/blas_threads_driver.hpp"
-#include "optimizers/core/kernels/device.hpp"
+#include "optimizers/core/kernels/matrix_product.hpp"
 #include "optimizers/core/kernels/product_threads.hpp"
 #include "optimizers/core/kernels/row_products.hpp"
 #include "optimizers/core/kernels/small_batches.hpp"
@@ -67,8 +67,7 @@ bool kernel_is_pinned() {
 bool is_small_batch(const dense_shape& s) {
   constexpr std::size_t weights_max = 500'000;
   static const bool wanted = !has_unpacked_path() && !kernel_is_pinned();
-  return wanted && s.examples <= kernels::small_batch_max && s.inputs * s.outputs <= weights_max &&
-         device_scope::for_product({s.examples, s.outputs, s.inputs}) == nullptr;
+  return wanted && s.examples <= kernels::small_batch_max && s.inputs * s.outputs <= weights_max;
 }
 
 bool is_small_and_sparse(const dense_shape& s, const float* deltas) {
@@ -108,13 +107,6 @@ void outputs_block(const dense_shape& s, std::size_t width, const float* x, cons
               as_blas(width));
 }
 
-/// False where the processor is to do it.
-bool done_by_device(const matrix_product& what) {
-  auto* const device = device_scope::for_product(what.shape);
-  if (device != nullptr) device->multiply(what);
-  return device != nullptr;
-}
-
 /// False where this thread is to do it alone.
 bool done_by_team(const matrix_product& p) {
   // By rows, in whole tiles of all kernels: OpenBLAS's sums for Haswell depend on a column's place.
@@ -146,10 +138,7 @@ bool done_by_team(const matrix_product& p) {
 bool done_in_blocks(const dense_shape& s, float scale, const float* d, const float* x,
                     const float* from, float* to) {
   constexpr std::size_t weights_min = 2'000'000, block_weights = 65'536, rows_min = 48;
-  if (s.inputs * s.outputs < weights_min || s.examples > cut_examples_max ||
-      device_scope::for_product({s.outputs, s.inputs, s.examples}) != nullptr) {
-    return false;
-  }
+  if (s.inputs * s.outputs < weights_min || s.examples > cut_examples_max) return false;
   const std::size_t each = std::max<std::size_t>(block_weights / s.inputs / rows_min, 1) * rows_min;
   // The packed path would round differently than `add_weight_gradient`.
   if (has_unpacked_path() && each * s.inputs * s.examples > unpacked_volume_max) return false;
@@ -206,7 +195,6 @@ void add_layer_outputs(const dense_shape& s, const float* x, const float* w, flo
                              .c = y,
                              .b_transposed = true,
                              .adds = true};
-  if (done_by_device(whole)) return;
   if (is_small_batch(s)) return kernels::add_small_outputs(s, x, w, y);
   const single_blas_thread limit;
   constexpr std::size_t rows = 8;
@@ -228,7 +216,6 @@ void add_layer_outputs(const dense_shape& s, const float* x, const float* w, flo
 
 void layer_input_deltas(const dense_shape& s, const float* d, const float* w, float* x) {
   const matrix_product whole{{s.examples, s.inputs, s.outputs}, d, w, x};
-  if (done_by_device(whole)) return;
   if (s.outputs <= kernels::small_batch_max && is_small_batch(s)) {
     return kernels::multiply_matrix({d, s.examples, s.outputs, s.outputs}, w, s.inputs, nullptr, x);
   }
@@ -247,7 +234,6 @@ void add_weight_gradient(const dense_shape& s, float scale, const float* d, cons
                              .a_transposed = true,
                              .adds = keep != 0,
                              .scale = scale};
-  if (done_by_device(whole)) return;
   if (is_small_and_sparse(s, d)) {
     return kernels::add_small_gradient(s, scale, d, x, keep == 0 ? nullptr : w, w);
   }

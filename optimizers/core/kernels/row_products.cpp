@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "messages/instruction_sets.hpp"
-#include "optimizers/core/kernels/device.hpp"
 
 #undef HWY_TARGET_INCLUDE
 #define HWY_TARGET_INCLUDE "optimizers/core/kernels/row_products.cpp"
@@ -285,36 +284,13 @@ HWY_EXPORT(sum_rows);
 HWY_EXPORT(copy_rows);
 HWY_EXPORT(transpose_matrix);
 
-namespace {
-
-/// One window after the other, as a device wants them.
-const float* side_by_side(const windows& x) {
-  thread_local std::vector<float> all;
-  const std::size_t size = x.pieces * x.length;
-  all.resize(x.first.size() * size);
-  for (std::size_t i = 0; i < x.first.size(); ++i) {
-    copy_columns({x.first[i], x.pieces, x.length, x.stride}, &all[i * size], x.length);
-  }
-  return all.data();
-}
-
-}  // namespace
-
 void multiply_windows(const windows& x, const float* w, std::size_t outputs, const float* b,
                       float* y) {
-  const product_shape shape{x.first.size(), outputs, x.pieces * x.length};
-  auto* const device = device_scope::for_product(shape);
-  if (device == nullptr) return HWY_DYNAMIC_DISPATCH(multiply)(x, w, outputs, b, y, outputs);
-  if (b != nullptr) copy_columns({b, shape.rows, outputs, 0}, y, outputs);
-  device->multiply({.shape = shape, .a = side_by_side(x), .b = w, .c = y, .adds = b != nullptr});
+  HWY_DYNAMIC_DISPATCH(multiply)(x, w, outputs, b, y, outputs);
 }
 
 void add_window_gradient(const windows& x, const float* d, std::size_t outputs, float* w) {
-  const product_shape shape{x.pieces * x.length, outputs, x.first.size()};
-  auto* const device = device_scope::for_product(shape);
-  if (device == nullptr) return HWY_DYNAMIC_DISPATCH(add_gradient)(x, d, outputs, w);
-  device->multiply(
-      {.shape = shape, .a = side_by_side(x), .b = d, .c = w, .a_transposed = true, .adds = true});
+  HWY_DYNAMIC_DISPATCH(add_gradient)(x, d, outputs, w);
 }
 
 void copy_columns(const matrix& from, float* to, std::size_t apart) {
@@ -339,12 +315,7 @@ void multiply_matrix(const matrix& x, const float* w, std::size_t outputs, const
 
 void multiply_into_columns(const matrix& x, const float* w, std::size_t outputs, float* y,
                            std::size_t apart) {
-  if (device_scope::for_product({x.rows, outputs, x.columns}) == nullptr) {
-    return HWY_DYNAMIC_DISPATCH(multiply)(rows_of(x), w, outputs, nullptr, y, apart);
-  }
-  std::vector<float> contiguous(x.rows * outputs);
-  multiply_matrix(x, w, outputs, nullptr, contiguous.data());
-  copy_columns({contiguous.data(), x.rows, outputs, outputs}, y, apart);
+  HWY_DYNAMIC_DISPATCH(multiply)(rows_of(x), w, outputs, nullptr, y, apart);
 }
 
 void add_matrix_gradient(const matrix& x, const float* d, std::size_t outputs, float* w) {

@@ -175,7 +175,7 @@ std::unique_ptr<strategy> make_private_learner(const learner_maker& make,
       private_model::options{.privacy = std::move(privacy),
                              .steps_per_charge = std::max<std::size_t>(1, steps),
                              .micro_batches = work.micro_batches,
-                             .threads = options.device ? nullptr : options.threads});
+                             .threads = options.threads});
   task.learned = noisy;
   return std::make_unique<private_learner>(make(std::move(task), options),
                                            std::shared_ptr<private_steps>(noisy, &noisy->steps()),

@@ -234,6 +234,17 @@ TEST_CASE("files that differ do so in the marks of their sections, paths aside")
   CHECK(marks("{}") == marks("strategy: {device: cuda}"));
 }
 
+TEST_CASE("strategy.device takes the number of a GPU") {
+  const auto file = read("strategy: {kind: sgd, device: cuda:1}");
+  REQUIRE(file);
+  const auto& work = std::get<starling::strategy::sgd>(file->options.strategy).work;
+  CHECK(work.device == starling::strategy::device::cuda);
+  CHECK(work.device_number == 1);
+  CHECK(deploy::find_key("strategy.device")->write(file->options).value().contains("cuda:1"));
+  for (const std::string wrong : {"cpu:1", "cuda:", "cuda:-1", "cuda:1x", "opencl:256"})
+    CHECK(refusal("strategy: {device: '" + wrong + "'}").contains("names no device"));
+}
+
 TEST_CASE("a file that is no swarm file is refused as a whole") {
   CHECK(refusal("").find("f.yaml: nothing is not a swarm file (accepted: a map with the sections "
                          "swarm, topology, rounds,") == 0);

@@ -33,7 +33,7 @@ END_SERVER = ("peer", "dispatcher", "verifier", "worker", "memory_link")
 END_FEDERATION = (("hub", "hub"), ("hub", "peer_events"), ("north", "site"),
                   ("north", "site_worker"))
 OWN_TESTS = ("conspiracy", "program_part", "channel", "notice", "sandbox", "agent", "peer_probe",
-             "coordinator", "particle", "radio_link")
+             "coordinator", "particle", "radio_link", "device")  # the last: see device_test.py
 
 
 def planted(fault):

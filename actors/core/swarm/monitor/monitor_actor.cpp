@@ -1,9 +1,11 @@
 #include "actors/core/swarm/monitor/monitor_actor.hpp"
 
+#include <cmath>
 #include <exception>
 
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/checkpoint/save_pace_driver.hpp"
+#include "actors/core/device/device_queue_driver.hpp"
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
@@ -28,6 +30,14 @@ void call_listener(const plan& run, std::uint64_t round, const std::function<voi
       run.live.gate->between_rounds([&](auto next) { return next.value > round + lead_max; }));
   listener();
   pause->throttle(false);
+}
+
+/// Waits for the device. What an adversary has claimed stays.
+member_report with_figures(member_report report) {
+  const auto judged = std::exchange(report.figures, nullptr)->await();
+  if (std::isnan(report.loss)) report.loss = judged.loss;
+  if (std::isnan(report.accuracy)) report.accuracy = judged.accuracy;
+  return report;
 }
 
 }  // namespace
@@ -84,6 +94,10 @@ monitor_actor::behavior_type monitor_actor::make_behavior() {
 }
 
 void monitor_actor::add(const member_report& report, messages::time_point now) {
+  if (report.figures) {
+    const auto complete = with_figures(report);
+    return add_complete(complete, step_time(*plan_, clock()));
+  }
   const auto& members = plan_->external;
   if (members && members->is_asynchronous()) {
     auto figures =

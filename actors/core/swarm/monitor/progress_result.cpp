@@ -195,8 +195,9 @@ std::vector<host_message> progress::settle(time_point now, std::vector<round_rep
   const auto later_stop = std::exchange(stopped_by_, std::nullopt);
   while (!undecided_.empty() && !stopped()) {
     auto& first = undecided_.front();
-    const bool full = undecided_.size() > 2 &&
-                      undecided_.size() * first.figures.model.bytes().size() > undecided_bytes_max;
+    const bool full =
+        undecided_.size() > 2 &&
+        undecided_.size() * first.figures.model.size() * sizeof(float) > undecided_bytes_max;
     if (!later_stop && !full && now < first.due && !agreement_->has_evaluations(first.report.round))
       break;
     conclude(std::move(first), closed);

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "optimizers/core/kernels/device.hpp"
+#include "optimizers/core/kernels/matrix_product.hpp"
 #include "optimizers/core/kernels/products/tile.hpp"
 
 namespace starling::optimizers::kernels {

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "optimizers/core/kernels/device.hpp"
-
 namespace starling::optimizers::kernels {
 
 namespace {
@@ -14,15 +12,11 @@ constexpr std::size_t triangle_band = 16;
 }  // namespace
 
 triangular_products::triangular_products(std::size_t side, std::size_t width, float* scratch)
-    : side_(side),
-      width_(width),
-      // For a device, one call is cheaper than many that skip half of the work.
-      band_(device_scope::for_product({side, side, width}) == nullptr ? triangle_band : side),
-      scratch_(scratch) {}
+    : side_(side), width_(width), scratch_(scratch) {}
 
 void triangular_products::dot_rows(const matrix& a, const matrix& b, float* triangle) const {
-  for (std::size_t j = 0; j < side_; j += band_) {
-    const std::size_t columns = std::min(band_, side_ - j);
+  for (std::size_t j = 0; j < side_; j += triangle_band) {
+    const std::size_t columns = std::min(triangle_band, side_ - j);
     transpose({b.numbers + j * b.apart, columns, width_, b.apart}, scratch_);
     multiply_into_columns({a.numbers + j * a.apart, side_ - j, width_, a.apart}, scratch_, columns,
                           triangle + j * side_ + j, side_);
@@ -32,8 +26,8 @@ void triangular_products::dot_rows(const matrix& a, const matrix& b, float* tria
 void triangular_products::multiply(const float* triangle, const matrix& x, float* y,
                                    std::size_t apart) const {
   copy_columns(x, scratch_, width_);
-  for (std::size_t i = 0; i < side_; i += band_) {
-    const std::size_t rows = std::min(band_, side_ - i);
+  for (std::size_t i = 0; i < side_; i += triangle_band) {
+    const std::size_t rows = std::min(triangle_band, side_ - i);
     multiply_into_columns({triangle + i * side_, rows, i + rows, side_}, scratch_, width_,
                           y + i * apart, apart);
   }
@@ -44,8 +38,8 @@ void triangular_products::multiply_transposed(const float* triangle, const matri
   float* const sums = scratch_ + side_ * width_;
   copy_columns(x, scratch_, width_);
   std::fill_n(sums, side_ * width_, 0.0F);
-  for (std::size_t j = 0; j < side_; j += band_) {
-    const std::size_t columns = std::min(band_, side_ - j);
+  for (std::size_t j = 0; j < side_; j += triangle_band) {
+    const std::size_t columns = std::min(triangle_band, side_ - j);
     add_matrix_gradient({triangle + j * side_ + j, side_ - j, columns, side_},
                         scratch_ + j * width_, width_, sums + j * width_);
   }

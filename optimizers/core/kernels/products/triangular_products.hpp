@@ -25,7 +25,6 @@ class triangular_products {
  private:
   std::size_t side_;
   std::size_t width_;
-  std::size_t band_;  ///< Rows or columns of the triangle in one product.
   float* scratch_;
 };
 

@@ -33,14 +33,6 @@ bool done_without_packing(const matrix_product& what, const float* bias) {
   return true;
 }
 
-void multiply_on_device(matrix_device& device, matrix_product what, const float* bias) {
-  if (bias != nullptr && !what.adds) {
-    copy_columns({bias, what.shape.rows, what.shape.columns, 0}, what.c, what.shape.columns);
-    what.adds = true;
-  }
-  device.multiply(what);
-}
-
 }  // namespace
 
 product_path fastest_bf16_path() {
@@ -54,9 +46,6 @@ const char* name_of(product_path path) {
 }
 
 void multiply_on_path(product_path path, const matrix_product& what, const float* bias) {
-  if (auto* const device = device_scope::for_product(what.shape)) {
-    return multiply_on_device(*device, what, bias);
-  }
   if (path == product_path::float32 && done_without_packing(what, bias)) return;
   multiply_blocked(kernel_of(path), what, bias);
 }

@@ -1,11 +1,10 @@
 #pragma once
 
 #include "optimizers/core/kernels/blas.hpp"
-#include "optimizers/core/kernels/device.hpp"
+#include "optimizers/core/kernels/matrix_product.hpp"
 #include "optimizers/core/kernels/product_path.hpp"
 
-// The products of a layer that applies one matrix of weights to many rows. A device, where the
-// thread has one, takes the large ones in float32 whatever the path is.
+// The products of a layer that applies one matrix of weights to many rows.
 
 namespace starling::optimizers::kernels {
 

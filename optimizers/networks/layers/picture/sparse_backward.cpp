@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "optimizers/core/kernels/device.hpp"
 #include "optimizers/networks/kernels/sparse_rows.hpp"
 #include "optimizers/networks/layers/picture/padded_image.hpp"
 
@@ -25,9 +24,7 @@ std::vector<Number*> row_starts(Number* first, std::size_t rows, std::size_t col
 }
 
 bool suits_sparse_rows(const sparse_backward& c) {
-  const std::size_t row = c.options.kernel * c.inputs.channels;
-  const product_shape dense{c.inputs.pixels(), c.outputs.channels, c.options.kernel * row};
-  return row >= sparse_row_min && device_scope::for_product(dense) == nullptr;
+  return c.options.kernel * c.inputs.channels >= sparse_row_min;
 }
 
 }  // namespace

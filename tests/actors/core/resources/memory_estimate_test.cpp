@@ -29,3 +29,15 @@ TEST_CASE("an estimate beyond 64 bits does not wrap around") {
   const auto options = sample_swarms::of(1000, topology::star{});
   CHECK(estimate_with_adam(options, std::size_t{1} << 60U).peak() > std::uint64_t{1} << 60U);
 }
+
+TEST_CASE("with a device, updates and moments are certain there, and not in the process") {
+  auto sizes = actors::workload_of_clients(1000);
+  sizes.optimizer = strategy::adam{};
+  sizes.device_step = 500;
+  const auto memory = actors::estimate_memory(
+      sample_swarms::planned(sample_swarms::of(10, topology::star{})), sizes, {.threads = 2});
+  CHECK(memory.certain == 4000);
+  CHECK(memory.optimizer == 0);
+  CHECK(memory.device_certain == (1 + 10 * 3) * 4000 + 500);
+  CHECK(memory.device >= memory.device_certain + 10 * 2 * 4000);
+}

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "messages/types/random.hpp"
-#include "optimizers/core/kernels/device.hpp"
+#include "optimizers/core/kernels/matrix_product.hpp"
 
 namespace starling::optimizers::kernels {
 

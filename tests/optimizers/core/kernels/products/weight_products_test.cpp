@@ -26,16 +26,6 @@ std::vector<product_path> bf16_paths() {
   return all;
 }
 
-class plain_device final : public matrix_device {
- public:
-  [[nodiscard]] std::string name() const override { return "plain"; }
-  void multiply(const matrix_product& what) override {
-    ++calls;
-    std::ranges::copy(plain_product(what), what.c);
-  }
-  int calls = 0;
-};
-
 void check_affine_map(product_path path, dense_shape s) {
   starling::messages::random_source random(8);
   const std::size_t weights = s.inputs * s.outputs;
@@ -93,13 +83,6 @@ TEST_CASE("an affine map and its backward pass are exact on integers, on every p
     check_affine_map(path, {1, 7, 3});
     check_affine_map(path, {50, 49, 67});
   }
-}
-
-TEST_CASE("a device takes all three products of a large affine map") {
-  plain_device device;
-  const device_scope on_it(&device);
-  check_affine_map(product_path::bf16_portable, {128, 64, 128});
-  CHECK(device.calls == 3);
 }
 
 TEST_CASE("bf16 alone asks for bfloat16 products, and gets them where the processor has them") {
