@@ -5,6 +5,7 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
+#include "deploy/cli/inputs/device_flag.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "optimizers/inference/generation.hpp"
 
@@ -16,11 +17,13 @@ struct generate_arguments {
   std::string model;
   std::string prompt;
   optimizers::generation how;
+  device_flag device;
 };
 
 int write_on(const generate_arguments& a) {
-  const auto model = load_model(a.model);
+  auto model = load_model(a.model);
   if (!model) return refuse(model.error());
+  a.device.apply_to(*model);
   const auto said = optimizers::generate(*model, a.prompt, a.how);
   if (!said) return refuse(a.model + ": " + said.error());
   std::cout << printable_lines(a.prompt + *said) << '\n' << std::flush;
@@ -61,7 +64,8 @@ void add_generate(CLI::App& program, int& status) {
                    "Random seed for sampling. The same seed gives the same text")
       ->capture_default_str()
       ->type_name("N");
-  command->callback([a, &status] { status = write_on(*a); });
+  a->device.add_to(*command);
+  command->callback([a, &status] { status = run_with_device([&] { return write_on(*a); }); });
 }
 
 }  // namespace starling::deploy

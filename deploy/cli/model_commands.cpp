@@ -17,6 +17,7 @@
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/cli/inputs/access_log.hpp"
+#include "deploy/cli/inputs/device_flag.hpp"
 #include "deploy/cli/inputs/table_format.hpp"
 #include "deploy/cli/policies/evaluate_policy.hpp"
 #include "deploy/config/value.hpp"
@@ -53,6 +54,7 @@ struct model_arguments {
   bool held_out = false;
   std::string id;
   std::optional<std::string> access_log;
+  device_flag device;
 };
 
 /// What both commands begin with. Errors: the exit status; the reason was printed.
@@ -77,6 +79,7 @@ messages::result<std::pair<optimizers::trained_model, optimizers::model_examples
                    ' ' + a.model);
   }
   if (!model) return refused(model.error());
+  a.device.apply_to(*model);
   if (a.held_out) a.from.written.where = model->table_format.where;
   if (id_bytes != nullptr) {
     const auto recorded = model->table_format.reader;
@@ -145,6 +148,8 @@ int deliver(const model_arguments& a, const std::string& text) {
 }
 
 int apply_program_results(const model_arguments& a, bool evaluates) {
+  if (!a.device.is_processor())
+    return refuse("--device: a device cannot compute the results of a program");
   if (a.held_out || !a.from.label.empty())
     return refuse("--held-out and --label do not apply to the results of a program");
   if (const auto why = a.output ? unwritable_file(*a.output) : ""; !why.empty()) {
@@ -187,6 +192,7 @@ int show_predictions(model_arguments& a) {
 }
 
 int show_policy_score(const model_arguments& a) {
+  if (!a.device.is_processor()) return refuse("--device: a device cannot compute a policy");
   if (a.access_log) return refuse("--access-log: a policy plays in its environment, without data");
   if (a.held_out || !a.from.label.empty() || !a.from.site.empty()) {
     return refuse("--held-out, --label and --site need labelled data, not a swarm file");
@@ -264,6 +270,7 @@ std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {
   command.add_option("-o,--output", a->output, "Write to this file instead of stdout")
       ->type_name("OUT");
   add_access_log_flag(command, a->access_log);
+  a->device.add_to(command);
   return a;
 }
 
@@ -280,7 +287,8 @@ void add_predict(CLI::App& program, int& status) {
       "predicted class and the probability of each class. For regression, it gives the predicted "
       "value in the unit used in training. MODEL can also be the JSON or the report folder of "
       "`starling program run`.");
-  command->callback([a, &status] { status = show_predictions(*a); });
+  command->callback(
+      [a, &status] { status = run_with_device([&] { return show_predictions(*a); }); });
 }
 
 void add_evaluate(CLI::App& program, int& status) {
@@ -301,7 +309,7 @@ void add_evaluate(CLI::App& program, int& status) {
       "policy, FILE can be a swarm file (`.yaml`): the policy then plays in its environment, and "
       "`--set` overrides its keys. For the results of `starling program run`, it gives the AUC or "
       "concordance, and the calibration.");
-  command->callback([a, &status] { status = show_judgement(*a); });
+  command->callback([a, &status] { status = run_with_device([&] { return show_judgement(*a); }); });
 }
 
 }  // namespace starling::deploy

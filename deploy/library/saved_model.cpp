@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "deploy/library/device_name.hpp"
 #include "deploy/library/extension/installed_model.hpp"
 #include "deploy/library/model_choice.hpp"
 #include "deploy/library/saved_model_reader.hpp"
@@ -13,6 +14,7 @@
 #include "optimizers/core/model_files/sharded_model.hpp"
 #include "optimizers/inference/model/site_mappings.hpp"
 #include "optimizers/inference/model_examples.hpp"
+#include "optimizers/inference/on_device_driver.hpp"
 
 namespace starling {
 
@@ -93,6 +95,12 @@ saved_model::saved_model(const std::filesystem::path& path,
     : model_(value_of(deploy::read_chosen_model(
           path, [&own](const std::string&, const optimizers::dataset&) { return own; }))),
       access_log_(deploy::access_log_of_model(path)) {}
+
+void saved_model::compute_on(const std::string& device) {
+  const auto where = deploy::parse_device(device);
+  if (!where) throw std::invalid_argument("device: " + where.error());
+  optimizers::compute_on(model_, *where);
+}
 
 optimizers::predictions saved_model::predict(std::vector<float> examples,
                                              const std::string& site) const {

@@ -33,6 +33,12 @@ class saved_model {
   /// Logs all predictions in this folder, whatever the run has asked for. Not thread-safe.
   void log_access_in(const std::filesystem::path& folder) { access_log_ = absolute(folder); }
 
+  /// Computes on this device from now on: a value of `strategy.device`, such as "cuda:1". Not
+  /// thread-safe. Throws: std::invalid_argument for another value; std::runtime_error if the device
+  /// is missing, or cannot hold or compute the model. So does the first use, if its result differs
+  /// from the processor's.
+  void compute_on(const std::string& device);
+
   /// Shape: examples × `inputs()`, one example after the other, as they were before unit factors
   /// and scaling; NaN is a missing number. `site`: the host whose unit factors apply; empty: the
   /// one that wrote the model, or else only those of `data.columns`. Look at the result's

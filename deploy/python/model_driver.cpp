@@ -32,11 +32,17 @@ std::vector<std::string> printable_texts(std::vector<std::string> texts) {
   return texts;
 }
 
+/// Arguments: path, device.
 object load_model(const object& arguments) {
   // Unlike `saved_model(path)` this rejects bare parameters, which the functions below cannot use.
   auto read = deploy::read_chosen_model(arguments[0].as_text(), deploy::installed_model);
   if (!read) throw std::runtime_error(read.error());
   auto model = std::make_unique<saved_model>(std::in_place, *std::move(read));
+  const auto device = arguments[1].as_text();
+  {
+    const gil_release unlocked;
+    model->compute_on(device);
+  }
   const auto& details = model->details();
   auto loaded = object::dict();
   loaded.set("warnings", printable_texts(model->warnings()));

@@ -157,6 +157,73 @@ class Device(standing.Standing):
             self.assertIn("a device cannot compute", self.rejection(OPENCL, command=command))
 
 
+class SavedModels(standing.Standing):
+    def train(self, data, model, rounds=10):
+        (self.folder / "swarm.yaml").write_text(
+            f"swarm: {{nodes: 2, seed: 7}}\ndata: {{{data}}}\nmodel: {{{model}}}\n"
+            f"strategy: {{kind: adam, learning_rate: 0.03}}\nrounds: {{max: {rounds}}}\n")
+        self.call("starling", "run", "swarm.yaml", "--report=out", "--virtual-time")
+
+    def train_on_table(self):
+        rows = np.random.default_rng(1).normal(50, 10, size=(700, 3))
+        (self.folder / "t.csv").write_text("a,b,c,y\n" + "".join(
+            f"{a:.3f},{b:.3f},{c:.3f},{'up' if a > b else 'down'}\n" for a, b, c in rows))
+        self.train("kind: csv, path: t.csv, label: y", "kind: mlp, layers: [3, 16, 2]")
+
+    def on_both(self, *words):
+        """The output on the processor, and on the device."""
+        expected = self.call("starling", *words)
+        self.assertNotIn("the model computes on", self.said)
+        found = self.call("starling", *words, "--device=opencl")
+        self.assertRegex(self.said, "the model computes on .*OpenCL")
+        return expected, found
+
+    def rejection(self, *words, **environment):
+        self.assertEqual(self.call("starling", *words, status=2, **environment), "")
+        return self.said
+
+    def test_a_perceptron_predicts_and_scores_a_table_as_on_the_processor(self):
+        self.train_on_table()
+        expected, found = (json.loads(one)["rows"]
+                           for one in self.on_both("predict", "out", "t.csv", "--json"))
+        self.assertEqual(len(found), 700)
+        self.assertEqual(*([row["predicted"] for row in rows] for rows in (found, expected)))
+        np.testing.assert_allclose(
+            *([row["probabilities"] for row in rows] for rows in (found, expected)), atol=1e-4)
+        expected, found = map(json.loads, self.on_both("evaluate", "out", "t.csv", "--json"))
+        self.assertEqual(found["accuracy"], expected["accuracy"])
+        self.assertGreater(found["accuracy"], 0.7)
+
+    def test_a_transformer_writes_the_processor_s_text_within_and_beyond_its_context(self):
+        (self.folder / "book.txt").write_text("the cat sat on the mat. " * 100)
+        self.train("kind: text, path: book.txt, length: 8",
+                   "kind: network, stack: [tied 16, residual, attention 2, end, end]", rounds=30)
+        for how in "--temperature=0", "--seed=3":
+            expected, found = self.on_both("generate", "out", "--prompt=the ", "--tokens=30", how)
+            self.assertEqual(found, expected)
+            self.assertGreater(len(set(found)), 5)
+
+    def test_a_wrong_or_missing_device_is_named_before_any_output(self):
+        self.train_on_table()
+        for words in (("predict", "out", "t.csv"), ("evaluate", "out", "t.csv"),
+                      ("generate", "out", "--prompt=a")):
+            self.assertIn("accepted: cpu", self.rejection(*words, "--device=gpu"))
+            self.assertIn("names no device", self.rejection(*words, "--device=cpu:1"))
+            self.assertIn("has no device 200", self.rejection(*words, "--device=opencl:200"))
+            self.assertRegex(self.rejection(*words, "--device=cuda:200"), "CUDA|libcuda")
+            self.assertIn("OpenCL knows no device", self.rejection(
+                *words, "--device=opencl", OCL_ICD_VENDORS=str(self.folder)))
+        self.assertIn("cannot compute a policy",
+                      self.rejection("evaluate", "out", "swarm.yaml", "--device=opencl"))
+
+    def test_a_layer_that_a_device_cannot_compute_is_named(self):
+        np.savez(self.folder / "graphs.npz", x=np.ones((100, 3, 5), "f"), y=np.arange(100) % 2)
+        self.train("kind: npz, path: graphs.npz, scale: none",
+                   "kind: network, stack: [graph_attention 8, graph_pool, dense auto]", rounds=1)
+        self.assertIn("--device: a device cannot compute",
+                      self.rejection("predict", "out", "graphs.npz", "--device=opencl"))
+
+
 if __name__ == "__main__":
     standing.Standing.starling = str(pathlib.Path(sys.argv[1]).resolve())
     unittest.main(argv=[sys.argv[0], *sys.argv[2:]])

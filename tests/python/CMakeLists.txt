@@ -31,6 +31,9 @@ python_folder(extras pytorch)
 if(STARLING_ONNX)
   python_folder(programs programs)
 endif()
+if(STARLING_DEVICES)
+  python_folder(devices devices)
+endif()
 
 python_test(python "the notebook runs" -m nbconvert --execute --to html
   --output-dir ${PROJECT_BINARY_DIR}/notebook ${PROJECT_SOURCE_DIR}/examples/python/rules.ipynb)

@@ -30,25 +30,28 @@ class Model:
         path: A run's `report` folder, a model file in it, a checkpoint, or an .onnx file.
         access_log: The folder of a signed log, to which each prediction adds a record first.
             Default if the run has `compliance.log_access`: its folder's path with `.access` added.
+        device: Where the model computes, as in `strategy.device`: "cuda" or "opencl:1".
 
     Raises:
         RuntimeError: The file is missing, damaged or not a model. Or the folder is of a failed
             run, or has the personal layers of several nodes: the message names the file to load
             instead. A file without a hash only gives a UserWarning.
+            Or the device is missing, or cannot hold or compute the model.
+        ValueError: `device` is no value of `strategy.device`.
     """
 
     def __init__(self, path: str | os.PathLike[str], *,
-                 access_log: str | os.PathLike[str] | None = None) -> None:
+                 access_log: str | os.PathLike[str] | None = None, device: str = "cpu") -> None:
         chosen = _native.choose_model(os.fspath(path))
         self._access_log: str = os.path.abspath(access_log) if access_log else chosen["access_log"]
         self._path: str = chosen["path"]
         self._model: dict[str, Any] = {}
         self._tensors: dict[str, tensors.Tensor] = {}
         try:
-            self._model = _native.load_model(os.fspath(path))
+            self._model = _native.load_model(os.fspath(path), device)
             messages = self._model["warnings"] + self._model["remarks"]
         except RuntimeError as error:
-            if _OF_PYTHON_MEMBERS not in str(error):
+            if _OF_PYTHON_MEMBERS not in str(error) or device != "cpu":
                 raise
             messages = self._read_tensors() + chosen["warnings"] + chosen["remarks"]
         for message in messages:
@@ -291,21 +294,24 @@ class Model:
 
 
 def load(path: str | os.PathLike[str], *,
-         access_log: str | os.PathLike[str] | None = None) -> Model:
+         access_log: str | os.PathLike[str] | None = None, device: str = "cpu") -> Model:
     """Loads a saved model.
 
     Args:
         path: A run's `report` folder, a model file in it, a checkpoint, or an .onnx file.
         access_log: The folder of a signed log, to which each prediction adds a record first.
             Default if the run has `compliance.log_access`: its folder's path with `.access` added.
+        device: Where the model computes, as in `strategy.device`: "cuda" or "opencl:1".
 
     Returns:
         `Model(path)`.
 
     Raises:
         RuntimeError: The file is missing, damaged or not a model.
+            Or the device is missing, or cannot hold or compute the model.
+        ValueError: `device` is no value of `strategy.device`.
     """
-    return Model(path, access_log=access_log)
+    return Model(path, access_log=access_log, device=device)
 
 
 def _numbered_from_one(columns: list[tuple[Any, Any]]) -> list[tuple[Any, Any]]:
