@@ -1,5 +1,6 @@
 // mma.sync of m16n8k8 in TF32 (FACTORS 1), or of m16n8k16 in bfloat16 (2), with float32 sums.
 // Without tensor cores it is emulated, so that tests execute the indexing of its callers.
+#include "bfloat16.cl"
 
 #define GROUP (THREAD_X % 32 / 4)
 #define IN_GROUP (THREAD_X % 4)

@@ -1,6 +1,7 @@
 // The innermost product: of a tile of A and one of B in shared memory, into each thread's
 // EACH_ROWS × EACH_COLUMNS sums. In both forms these are squares of 4 × 4 neighbours, which begin
 // at `row_of` and `column_of`. FACTORS: 0 float32, 1 TF32, 2 bfloat16.
+#include "bfloat16.cl"
 
 // Where a tile holds its i-th row or column at depth k. The padding and the exchange of groups of
 // eight keep the threads of a warp in different banks, both when they store and when they load.
@@ -10,12 +11,6 @@
 FUNCTION void load_four(LOCAL const float* from, float* to) {
   const float4 all = *(LOCAL const float4*)from;
   to[0] = all.x, to[1] = all.y, to[2] = all.z, to[3] = all.w;
-}
-
-// To the nearest bfloat16, ties to even.
-FUNCTION float in_bfloat16(float x) {
-  const u32 bits = bits_of(x);
-  return x != x ? float_of(0x7fc00000u) : float_of((bits + 0x7fffu + (bits >> 16 & 1)) & ~0xffffu);
 }
 
 #if !USES_MMA

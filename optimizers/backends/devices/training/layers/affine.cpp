@@ -12,6 +12,7 @@ struct affine_shape {
   std::size_t inputs = 0;
   std::size_t units = 0;
   bool is_by_unit = false;  ///< The weights are units × inputs, and not inputs × units.
+  bool has_bias = true;
 };
 
 product weight_gradient(const affine_shape& s, const flow& inputs, const flow& deltas) {
@@ -32,7 +33,7 @@ product weight_gradient(const affine_shape& s, const flow& inputs, const flow& d
 
 lowered_layer lower_affine(plan_builder& b, const affine_shape& s, const flow& inputs,
                            std::size_t weights) {
-  const std::size_t bias = weights + (s.inputs * s.units);
+  const auto bias = s.has_bias ? std::optional(weights + (s.inputs * s.units)) : std::nullopt;
   const std::size_t unit_stride = s.is_by_unit ? s.inputs : 1;
   const std::size_t input_stride = s.is_by_unit ? 1 : s.units;
   const product forward{.rows = s.places,
@@ -40,7 +41,7 @@ lowered_layer lower_affine(plan_builder& b, const affine_shape& s, const flow& i
                         .depth = s.inputs,
                         .a = strided(inputs.at, s.inputs, 1),
                         .b = strided(b.parameter(weights), unit_stride, input_stride),
-                        .bias = b.parameter(bias)};
+                        .bias = bias.transform([&](std::size_t at) { return b.parameter(at); })};
   const auto backward = [=, &b](const flow& deltas) {
     const product back{.rows = s.places,
                        .columns = s.inputs,
@@ -51,7 +52,7 @@ lowered_layer lower_affine(plan_builder& b, const affine_shape& s, const flow& i
     b.add_gradient(weight_gradient(s, inputs, deltas), weights, bias);
     return below;
   };
-  const bool needs_deltas = inputs.needs_deltas || b.learns(weights) || b.learns(bias);
+  const bool needs_deltas = inputs.needs_deltas || b.learns(weights) || (bias && b.learns(*bias));
   return {.outputs = flow_of(b, forward, s.places * s.units, needs_deltas), .backward = backward};
 }
 
@@ -77,6 +78,21 @@ lowered_layer lower(plan_builder& b, const layer_kind::linear& kind, const flow&
   return lower_affine(
       b, {.places = kind.inputs.pixels(), .inputs = kind.inputs.channels, .units = kind.units},
       inputs, site.parameters);
+}
+
+lowered_layer lower(plan_builder& b, const layer_kind::low_rank& kind, const flow& inputs,
+                    const layer_site& site) {
+  const std::size_t places = kind.wide.inputs.pixels();
+  const std::size_t channels = kind.wide.inputs.channels;
+  const std::size_t first = site.parameters + ((channels + 1) * kind.wide.units);
+  const lowered_layer narrowed =
+      lower_affine(b, {.places = places, .inputs = channels, .units = kind.rank, .has_bias = false},
+                   inputs, first);
+  const lowered_layer widened = lower_affine(
+      b, {.places = places, .inputs = kind.rank, .units = kind.wide.units, .has_bias = false},
+      narrowed.outputs, first + (channels * kind.rank));
+  const lowered_layer wide = lower(b, kind.wide, inputs, site);
+  return side_by_side(b, wide, in_sequence({narrowed, widened}), inputs);
 }
 
 }  // namespace starling::optimizers::devices

@@ -59,6 +59,11 @@ struct unsupported_layer : std::runtime_error {
                            bool needs_deltas = false);
 /// `earlier` must have been written before `later`, whose product may take over the addition.
 [[nodiscard]] flow sum_of(plan_builder& b, const flow& later, const flow& earlier);
+/// One or more layers as one, each of which has read the outputs of the one before.
+[[nodiscard]] lowered_layer in_sequence(std::vector<lowered_layer> parts);
+/// The sum of two layers that have both read `inputs`.
+[[nodiscard]] lowered_layer side_by_side(plan_builder& b, const lowered_layer& later,
+                                         const lowered_layer& earlier, const flow& inputs);
 /// Adds an entry of elementwise.cl, whose arguments begin with the width, `from` and `to`.
 void add_elementwise(plan_builder& b, kernel_call call, const flow& from, place to);
 
@@ -72,6 +77,22 @@ lowered_layer lower(plan_builder& b, const layer_kind::residual& kind, const flo
 lowered_layer lower(plan_builder& b, const layer_kind::dense& kind, const flow& inputs,
                     const layer_site& site);
 lowered_layer lower(plan_builder& b, const layer_kind::linear& kind, const flow& inputs,
+                    const layer_site& site);
+lowered_layer lower(plan_builder& b, const layer_kind::low_rank& kind, const flow& inputs,
+                    const layer_site& site);
+
+// embedding.cpp
+lowered_layer lower(plan_builder& b, const layer_kind::embedding& kind, const flow& inputs,
+                    const layer_site& site);
+lowered_layer lower(plan_builder& b, const layer_kind::tied_embedding& kind, const flow& inputs,
+                    const layer_site& site);
+
+// attention.cpp
+lowered_layer lower(plan_builder& b, const layer_kind::attention& kind, const flow& inputs,
+                    const layer_site& site);
+
+// layer_norm.cpp
+lowered_layer lower(plan_builder& b, const layer_kind::layer_norm& kind, const flow& inputs,
                     const layer_site& site);
 
 // elementwise.cpp

@@ -23,6 +23,28 @@ lowered_layer lower_or_reject(plan_builder& b, const Kind& kind, const flow& inp
 
 }  // namespace
 
+lowered_layer in_sequence(std::vector<lowered_layer> parts) {
+  const flow outputs = parts.back().outputs;
+  auto backward = [parts = std::move(parts)](const flow& above) {
+    flow deltas = above;
+    for (const auto& part : parts | std::views::reverse) {
+      if (part.outputs.needs_deltas) deltas = part.backward(deltas);
+    }
+    return deltas;
+  };
+  return {.outputs = outputs, .backward = std::move(backward)};
+}
+
+lowered_layer side_by_side(plan_builder& b, const lowered_layer& later,
+                           const lowered_layer& earlier, const flow& inputs) {
+  const auto backward = [=, &b](const flow& deltas) {
+    const flow aside = earlier.outputs.needs_deltas ? earlier.backward(deltas.shared()) : flow{};
+    const flow through = later.outputs.needs_deltas ? later.backward(deltas.shared()) : flow{};
+    return inputs.needs_deltas ? sum_of(b, through, aside) : flow{};
+  };
+  return {.outputs = sum_of(b, later.outputs, earlier.outputs), .backward = backward};
+}
+
 // NOLINTNEXTLINE(misc-no-recursion): as deep as blocks are nested
 lowered_layer lower(plan_builder& b, const layer_kind::chain& kind, const flow& inputs,
                     const layer_site& site) {
@@ -37,14 +59,8 @@ lowered_layer lower(plan_builder& b, const layer_kind::chain& kind, const flow& 
     parts.push_back(std::visit(lower_part, part.description.kind));
     now = parts.back().outputs;
   }
-  auto backward = [parts = std::move(parts)](const flow& above) {
-    flow deltas = above;
-    for (const auto& part : parts | std::views::reverse) {
-      if (part.outputs.needs_deltas) deltas = part.backward(deltas);
-    }
-    return deltas;
-  };
-  return {.outputs = now, .backward = std::move(backward)};
+  if (parts.empty()) return {.outputs = inputs, .backward = std::identity{}};
+  return in_sequence(std::move(parts));
 }
 
 // NOLINTNEXTLINE(misc-no-recursion): as deep as blocks are nested
@@ -56,13 +72,7 @@ lowered_layer lower(plan_builder& b, const layer_kind::residual& kind, const flo
     own.parameters += kind.shortcut_offset;
     shortcut = lower_or_reject(b, *kind.shortcut, inputs.shared(), own);
   }
-  const lowered_layer body = lower(b, kind.body, inputs.shared(), site);
-  const auto backward = [=, &b](const flow& deltas) {
-    const flow aside = shortcut.outputs.needs_deltas ? shortcut.backward(deltas.shared()) : flow{};
-    const flow through = body.outputs.needs_deltas ? body.backward(deltas.shared()) : flow{};
-    return inputs.needs_deltas ? sum_of(b, through, aside) : flow{};
-  };
-  return {.outputs = sum_of(b, body.outputs, shortcut.outputs), .backward = backward};
+  return side_by_side(b, lower(b, kind.body, inputs.shared(), site), shortcut, inputs);
 }
 
 }  // namespace starling::optimizers::devices
