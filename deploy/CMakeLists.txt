@@ -21,7 +21,7 @@ starling_modules(starling_deploy deploy::key_registry deploy::registry)
 
 # All commands: starling::program(), of which the program `starling` is one use.
 if(NOT STARLING_BENCHMARKS)
-  set(left_out experiments/bench/knowledge/)
+  set(left_out experiments/bench/knowledge/ experiments/bench/devices/)
 endif()
 starling_sources(sources ONLY ${commands} EXCEPT cli/main.cpp ${command_texts} ${left_out})
 add_library(starling_program STATIC ${sources})

@@ -239,6 +239,7 @@ nav:
           - docs/benchmarks/training.md
           - docs/benchmarks/tables.md
           - docs/benchmarks/networks.md
+          - docs/benchmarks/devices.md
           - docs/benchmarks/large-models.md
           - docs/benchmarks/split.md
           - docs/benchmarks/many-hosts.md

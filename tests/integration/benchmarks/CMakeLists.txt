@@ -5,7 +5,10 @@ file(GLOB_RECURSE pages RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/doc
 list(REMOVE_ITEM pages docs/reference/commands.md docs/benchmarks/README.md)
 foreach(page IN LISTS pages)
   file(STRINGS ${PROJECT_SOURCE_DIR}/${page} found REGEX "starling bench [a-z]" LIMIT_COUNT 1)
-  if(found)
+  if(page STREQUAL docs/benchmarks/devices.md)
+    starling_script_test("devices: the commands of ${page} print every row"
+      documented_test.py $<TARGET_FILE:starling> ${page} ${STARLING_TEST_DATA} GROUP devices)
+  elseif(found)
     starling_script_test("benchmarks: the commands of ${page} print every row"
       documented_test.py $<TARGET_FILE:starling> ${page} ${STARLING_TEST_DATA}
       GROUP benchmarks TIMEOUT 5400)

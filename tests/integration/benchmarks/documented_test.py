@@ -47,6 +47,8 @@ def expected_rows(words):
         return groups[group] if group else perceptron + sum(groups.values())
     if name == "models":
         return ROWS_BY_MODEL.get(value_of(words, "--model"), sum(ROWS_BY_MODEL.values()))
+    if name == "devices":
+        return 3 * words.count("--case")
     if name == "aggregation":
         return 144 if value_of(words, "--rule") == "growth" else 40
     if name == "link":

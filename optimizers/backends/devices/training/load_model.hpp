@@ -40,6 +40,10 @@ struct load_options {
                                                        std::size_t micro_batches = 1,
                                                        load_options options = {});
 
+/// The relative errors of a gradient that show a fault, in float32 and with rounded factors.
+constexpr double gradient_error_max = 1e-2;
+constexpr double rounded_gradient_error_max = 0.2;
+
 /// Takes one step on the device and on the processor, and says how they differ, if they do.
 ///
 /// `tolerance` bounds the relative error of each block's gradient. The default allows for units of

@@ -102,8 +102,9 @@ std::optional<std::string> difference_from_processor(device_model& loaded, const
   if (!described) return unsupported_part(learned);
   STARLING_ASSERT(data != nullptr && data->size() > 0, "there is no example to compare on");
   const bool is_rounded = loaded.rounds_factors() || described->layers.storage.halves;
-  const check_tolerances allowed{.loss = is_rounded ? 2e-2 : 1e-4,
-                                 .gradient = tolerance.value_or(is_rounded ? 0.2 : 1e-2)};
+  const check_tolerances allowed{
+      .loss = is_rounded ? 2e-2 : 1e-4,
+      .gradient = tolerance.value_or(is_rounded ? rounded_gradient_error_max : gradient_error_max)};
   // Few examples, so that the check needs no more memory than a step: one for a long text.
   constexpr std::size_t places_max = 256;
   const std::size_t count =
