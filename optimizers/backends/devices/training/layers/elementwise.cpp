@@ -20,9 +20,10 @@ lowered_layer lower_curve(plan_builder& b, curve which, const flow& inputs) {
   flow outputs = inputs.shared();
   place kept = inputs.at;
   if (inputs.producer) {
-    product& p = b.product_at(*inputs.producer);
-    p.activation = which;
-    if (keeps_inputs && inputs.needs_deltas) p.kept = kept = new_flow(b, inputs.width).at;
+    b.with_epilogue(*inputs.producer, [&](auto& p) {
+      p.activation = which;
+      if (keeps_inputs && inputs.needs_deltas) p.kept = kept = new_flow(b, inputs.width).at;
+    });
   } else {
     outputs = mapped(b, {.entry = "activate", .constants = constants}, inputs);
     if (!keeps_inputs) kept = outputs.at;
@@ -32,9 +33,10 @@ lowered_layer lower_curve(plan_builder& b, curve which, const flow& inputs) {
       return mapped(b, {.entry = "apply_slope", .constants = constants, .arguments = {kept}},
                     deltas);
     }
-    product& p = b.product_at(*deltas.producer);
-    p.slope = which;
-    p.kept = kept;
+    b.with_epilogue(*deltas.producer, [&](auto& p) {
+      p.slope = which;
+      p.kept = kept;
+    });
     return deltas.shared();
   };
   return {.outputs = outputs, .backward = backward};
@@ -49,11 +51,19 @@ void add_elementwise(plan_builder& b, kernel_call call, const flow& from, place 
   b.add(std::move(call));
 }
 
+flow flow_of(plan_builder& b, extensible_call call, std::size_t width, bool needs_deltas) {
+  flow made = new_flow(b, width, needs_deltas);
+  call.to = made.at;
+  made.producer = b.add(std::move(call));
+  return made;
+}
+
 flow sum_of(plan_builder& b, const flow& later, const flow& earlier) {
   STARLING_ASSERT(later.width == earlier.width, "the terms of a sum differ in size");
   flow sum = later;
-  if (later.producer && !b.product_at(*later.producer).addend) {
-    b.product_at(*later.producer).addend = earlier.at;
+  const auto adds = [](const auto& p) { return p.addend.has_value(); };
+  if (later.producer && !b.with_epilogue(*later.producer, adds)) {
+    b.with_epilogue(*later.producer, [&](auto& p) { p.addend = earlier.at; });
   } else {
     sum = mapped(b, {.entry = "add_arrays", .arguments = {earlier.at}}, later);
   }

@@ -20,8 +20,8 @@ struct flow {
   place at;
   std::size_t width = 0;      ///< Numbers of one example.
   bool needs_deltas = false;  ///< Forward: something that it depends on is learned.
-  /// The product that writes it, if nobody else needs it as it is. Its only reader may then extend
-  /// that product's epilogue instead of adding a launch.
+  /// The product or `extensible_call` that writes it, if nobody else needs it as it is. Its only
+  /// reader may then extend that epilogue instead of adding a launch.
   std::optional<std::size_t> producer{};
 
   /// The same for one of several readers.
@@ -56,6 +56,9 @@ struct unsupported_layer : std::runtime_error {
 
 /// Adds a product that writes a new flow.
 [[nodiscard]] flow flow_of(plan_builder& b, product p, std::size_t width,
+                           bool needs_deltas = false);
+/// The same for a call whose epilogue is still empty.
+[[nodiscard]] flow flow_of(plan_builder& b, extensible_call call, std::size_t width,
                            bool needs_deltas = false);
 /// `earlier` must have been written before `later`, whose product may take over the addition.
 [[nodiscard]] flow sum_of(plan_builder& b, const flow& later, const flow& earlier);
@@ -93,6 +96,24 @@ lowered_layer lower(plan_builder& b, const layer_kind::attention& kind, const fl
 
 // layer_norm.cpp
 lowered_layer lower(plan_builder& b, const layer_kind::layer_norm& kind, const flow& inputs,
+                    const layer_site& site);
+
+// convolution.cpp
+lowered_layer lower(plan_builder& b, const layer_kind::convolution& kind, const flow& inputs,
+                    const layer_site& site);
+
+// pooling.cpp
+lowered_layer lower(plan_builder& b, const layer_kind::max_pooling& kind, const flow& inputs,
+                    const layer_site& site);
+lowered_layer lower(plan_builder& b, const layer_kind::mean_pooling& kind, const flow& inputs,
+                    const layer_site& site);
+lowered_layer lower(plan_builder& b, const layer_kind::planes& kind, const flow& inputs,
+                    const layer_site& site);
+
+// picture_norm.cpp
+lowered_layer lower(plan_builder& b, const layer_kind::group_norm& kind, const flow& inputs,
+                    const layer_site& site);
+lowered_layer lower(plan_builder& b, const layer_kind::batch_norm& kind, const flow& inputs,
                     const layer_site& site);
 
 // elementwise.cpp

@@ -23,6 +23,17 @@ std::uint64_t encoded(const place& at, std::span<const std::size_t> offsets) {
   return (std::uint64_t{std::to_underlying(at.in)} << 56U) | (first + at.offset);
 }
 
+kernel_call with_its_epilogue(const extensible_call& whole) {
+  kernel_call call = whole.call;
+  call.constants.insert({{"ADDS", whole.addend.has_value()},
+                         {"CURVE", std::to_underlying(whole.activation)},
+                         {"SLOPE", std::to_underlying(whole.slope)},
+                         {"KEEPS", whole.kept && whole.slope == curve::none}});
+  call.arguments.insert(call.arguments.end(),
+                        {whole.to, whole.addend.value_or(place{}), whole.kept.value_or(place{})});
+  return call;
+}
+
 }  // namespace
 
 plan_builder::plan_builder(const model_description& described, plan_options options)
@@ -88,14 +99,17 @@ place plan_builder::updated(std::size_t offset) {
   return parameter(offset);
 }
 
-void plan_builder::add(kernel_call call) {
+plan_builder::pending_launch plan_builder::launch_of(kernel_call call) {
   kernel_request kernel{.file = std::move(call.file),
                         .entry = std::move(call.entry),
                         .threads = plane_of(call.threads, 1)};
   for (const auto& [name, value] : call.constants) kernel.constants[name] = std::to_string(value);
-  steps_.emplace_back(pending_launch{
-      .without_arguments = {.kernel = kernel, .blocks = plane_of(call.blocks, call.blocks_y)},
-      .arguments = std::move(call.arguments)});
+  return {.without_arguments = {.kernel = kernel, .blocks = plane_of(call.blocks, call.blocks_y)},
+          .arguments = std::move(call.arguments)};
+}
+
+void plan_builder::add(kernel_call call) {
+  steps_.emplace_back(launch_of(std::move(call)));
 }
 
 std::size_t plan_builder::add(product p) {
@@ -103,8 +117,9 @@ std::size_t plan_builder::add(product p) {
   return steps_.size() - 1;
 }
 
-product& plan_builder::product_at(std::size_t number) {
-  return std::get<product>(steps_.at(number));
+std::size_t plan_builder::add(extensible_call call) {
+  steps_.emplace_back(std::move(call));
+  return steps_.size() - 1;
 }
 
 void plan_builder::add_gradient(product p, std::size_t weights, std::optional<std::size_t> bias) {
@@ -157,6 +172,8 @@ plan plan_builder::finish() && {
   for (auto& step : steps_) {
     if (const auto* p = std::get_if<product>(&step)) {
       expand(*p, all);
+    } else if (const auto* call = std::get_if<extensible_call>(&step)) {
+      all.push_back(launch_of(with_its_epilogue(*call)));
     } else {
       all.push_back(std::get<pending_launch>(std::move(step)));
     }

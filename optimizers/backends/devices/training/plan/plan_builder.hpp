@@ -39,6 +39,16 @@ struct kernel_call {
   std::vector<std::variant<place, std::uint64_t>> arguments{};
 };
 
+/// A call whose kernel ends as epilogue.cl says. The other fields mean what a `product`'s do.
+struct extensible_call {
+  kernel_call call;
+  place to{};
+  std::optional<place> addend{};
+  curve activation = curve::none;
+  curve slope = curve::none;
+  std::optional<place> kept{};
+};
+
 /// Collects the launches of a step, and gives arrays the same memory where their uses do not
 /// overlap. An array therefore lives from the first to the last launch that names it.
 ///
@@ -65,7 +75,14 @@ class plan_builder {
   void add(kernel_call call);
   /// Returns its number, by which its epilogue can be extended later.
   std::size_t add(product p);
-  [[nodiscard]] product& product_at(std::size_t number);
+  std::size_t add(extensible_call call);
+  /// Calls `use` with the product or the `extensible_call` of that number.
+  template <class Use>
+  auto with_epilogue(std::size_t number, const Use& use) {
+    auto& step = steps_.at(number);
+    if (auto* p = std::get_if<product>(&step)) return use(*p);
+    return use(std::get<extensible_call>(step));
+  }
   /// Adds a product that is the whole gradient of `weights`, and whose `summed` factor gives that
   /// of `bias`. It may update them at once, so no later launch of this pass may read them.
   void add_gradient(product p, std::size_t weights, std::optional<std::size_t> bias);
@@ -91,6 +108,7 @@ class plan_builder {
 
   [[nodiscard]] std::size_t block_start(std::size_t offset) const;
   [[nodiscard]] place updated(std::size_t offset);
+  [[nodiscard]] static pending_launch launch_of(kernel_call call);
   void expand(const product& p, std::vector<pending_launch>& to);
 
   plan_options options_;
@@ -99,7 +117,7 @@ class plan_builder {
   std::optional<place> gradient_;
   std::vector<std::size_t> array_sizes_;
   std::vector<std::uint32_t> constants_;
-  std::vector<std::variant<pending_launch, product>> steps_;
+  std::vector<std::variant<pending_launch, product, extensible_call>> steps_;
 };
 
 }  // namespace starling::optimizers::devices
