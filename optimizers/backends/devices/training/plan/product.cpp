@@ -64,7 +64,9 @@ tiling tiling_for(const product_shape& shape, bool uses_mma) {
     return std::clamp<std::size_t>(std::bit_ceil(extent), least, 64);
   };
   tiling tiles{.rows = side(shape.rows, 32), .columns = side(shape.columns, uses_mma ? 32 : 16)};
-  if (shape.rows >= large && shape.depth >= 64) tiles.rows = 128;
+  // Two warps that fetch 128 rows of a convolution beside their fragments would spill registers.
+  const bool may_be_tall = !uses_mma || tiles.columns > 32;
+  if (shape.rows >= large && shape.depth >= 64 && may_be_tall) tiles.rows = 128;
   if (tiles.rows == 128 && shape.columns >= large) tiles.columns = 128;
   tiles.depth = uses_mma || tiles.rows == 128 || tiles.columns == 16 || shape.depth <= 16 ? 16 : 32;
   const std::size_t blocks =
