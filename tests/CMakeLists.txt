@@ -32,6 +32,7 @@ endforeach()
 find_package(nlohmann_json CONFIG REQUIRED)
 target_link_libraries(aggregation_tests PRIVATE nlohmann_json::nlohmann_json)
 target_link_libraries(transports_tests PRIVATE nlohmann_json::nlohmann_json)
+target_link_libraries(optimizers_tests PRIVATE starling::aggregation)  # rules on a device
 target_link_libraries(messages_tests PRIVATE
   starling_msgpack nlohmann_json::nlohmann_json hwy::hwy)
 if(TARGET actors_tests)  # members on a virtual clock, which the benchmark measures
