@@ -2,7 +2,7 @@
 // of one head, and goes through the others in tiles. `asked` has the queries, keys and values of
 // each place. A head's WIDTH numbers are taken in slices, and BLOCK_Y says which one is written.
 #include "attention_tile.cl"
-#include "pass.cl"
+#include "padded_runs.cl"
 #include "warp_sums.cl"
 
 #define CHANNELS (HEADS * WIDTH)
@@ -38,8 +38,7 @@
 // A head has zeros beyond its places and its width.
 FUNCTION void load_of_head(GLOBAL const float* from, i32 stride, i32 row, i32 column, float* to) {
   const i32 count = row < LENGTH ? WIDTH - column : 0;
-  load_run(from + (count > 0 ? row * stride + column : 0), count, WIDTH % 4 == 0, to);
-  UNROLL for (i32 e = 0; e < 4; ++e) to[e] = count > 0 ? to[e] : 0.0f;
+  load_run_or_zeros(from, row * stride + column, count, WIDTH % 4 == 0, to);
 }
 
 FUNCTION void load_own(GLOBAL const float* from, i32 stride, i32 first_row, i32 slice,

@@ -1,6 +1,6 @@
 // LANES threads share a row of WIDTH numbers, and keep it in their registers. An example has PLACES
 // rows. ALIGNED: the parameters begin at multiples of four.
-#include "pass.cl"
+#include "padded_runs.cl"
 #include "warp_sums.cl"
 
 #define GROUPS (THREADS_X / LANES)
@@ -15,9 +15,8 @@ FUNCTION i32 own_column(i32 j) {
 FUNCTION void load_row(GLOBAL const float* from, u32 row, bool exists, bool is_aligned, float* to) {
   UNROLL for (i32 j = 0; j < OWN; j += 4) {
     const i32 count = exists ? WIDTH - own_column(j) : 0;
-    const u32 at = count > 0 ? row * WIDTH + own_column(j) : 0;
-    load_run(from + at, count, is_aligned && WIDTH % 4 == 0, to + j);
-    UNROLL for (i32 e = 0; e < 4; ++e) to[j + e] = count > 0 ? to[j + e] : 0.0f;
+    load_run_or_zeros(from, row * WIDTH + own_column(j), count,
+                      is_aligned && WIDTH % 4 == 0, to + j);
   }
 }
 
@@ -64,6 +63,8 @@ KERNEL(normalise_rows, u64 table, u64 inputs, u64 scale, u64 shift, u64 outputs)
 #endif
 
 #ifdef ENTRY_normalise_rows_back
+#include "epilogue.cl"
+
 FUNCTION void add_groups(const float* own, LOCAL float* columns, GLOBAL float* to) {
   UNROLL for (i32 j = 0; j < OWN; j += 4) {
     *(LOCAL float4*)(columns + THREAD_X / LANES * LANES * OWN + own_column(j)) =
@@ -81,8 +82,8 @@ FUNCTION void add_groups(const float* own, LOCAL float* columns, GLOBAL float* t
 // A block takes TURNS × GROUPS rows. With LEARNS it writes their share of the gradients of the scale
 // and the shift to `parts`. With PASSES it writes the inputs' deltas: for the standardised row z,
 // and e = delta × scale, factor × (e - mean(e) - z mean(e z)).
-KERNEL(normalise_rows_back, u64 table, u64 inputs, u64 scale, u64 deltas, u64 parts, u64 below,
-       u64 addend) {
+KERNEL(normalise_rows_back, u64 table, u64 inputs, u64 scale, u64 deltas, u64 parts,
+       EPILOGUE_PARAMETERS) {
   SHARED float room[THREADS_X];
   SHARED float columns[THREADS_X * OWN];
   BEGIN_PASS;
@@ -92,24 +93,29 @@ KERNEL(normalise_rows_back, u64 table, u64 inputs, u64 scale, u64 deltas, u64 pa
   FOR_OWN by_scale[j] = by_shift[j] = 0.0f;
   _Pragma("unroll 1") for (u32 turn = 0; turn < TURNS; ++turn) {
     const u32 row = first + turn * GROUPS + THREAD_X / LANES;
-    float z[OWN], e[OWN], other[OWN], sum = 0.0f, product = 0.0f;
+    float z[OWN], e[OWN], scales[OWN], sum = 0.0f, product = 0.0f;
     load_row(PLACE(float, inputs), row, row < rows, true, z);
     load_row(PLACE(float, deltas), row, row < rows, true, e);
     const float factor = standardise(z, room);
-    load_row(PLACE(float, scale), 0, true, ALIGNED, other);
+    load_row(PLACE(float, scale), 0, true, ALIGNED, scales);
     FOR_OWN {
       by_scale[j] = fma(e[j], z[j], by_scale[j]);
       by_shift[j] += e[j];
-      e[j] *= other[j];
+      e[j] *= scales[j];
       sum += e[j];
       product = fma(e[j], z[j], product);
     }
 #if PASSES
-    if (ADDS) load_row(PLACE(float, addend), row, row < rows, true, other);
     sum = mean_of_row(sum, room);
     product = mean_of_row(product, room);
-    FOR_OWN e[j] = fma(factor, fma(-z[j], product, e[j] - sum), ADDS ? other[j] : 0.0f);
-    store_row(e, row, row < rows, PLACE(float, below));
+    FOR_OWN e[j] = factor * fma(-z[j], product, e[j] - sum);
+    const epilogue end = EPILOGUE;
+    UNROLL for (i32 j = 0; j < OWN; j += RUN) {
+      // What does not exist reads the first numbers, and is dropped.
+      const bool exists = row < rows && own_column(j) < WIDTH;
+      apply_epilogue(&end, exists ? row * WIDTH + own_column(j) : 0, e + j);
+    }
+    store_row(e, row, row < rows, end.to);
 #endif
   }
 #if LEARNS

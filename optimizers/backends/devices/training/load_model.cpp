@@ -52,6 +52,18 @@ product_arithmetic training_arithmetic(const model_description& m, const device_
   return {};
 }
 
+/// Below this, copying a product's matrices for a library would cost too much.
+constexpr std::size_t usual_library_reuse_min = 160;
+
+std::optional<std::size_t> library_reuse_min(const device_facts& facts,
+                                             const load_options& options) {
+  if (options.library_reuse_min) return options.library_reuse_min;
+  // CLBlast's offsets end at 8 GiB, and a node's arithmetic must not depend on where it lies.
+  const bool reaches_all =
+      facts.driver == driver_kind::cuda || facts.memory_bytes < (std::uint64_t{8} << 30U);
+  return reaches_all ? std::optional(usual_library_reuse_min) : std::nullopt;
+}
+
 class loaded_model final : public device_model {
  public:
   loaded_model(std::shared_ptr<device> on, std::shared_ptr<const model> learned,
@@ -126,6 +138,7 @@ plan_runner& loaded_model::runner_for(const plan_key& key) {
     wanted.micro_batches = micro_batches_;
     wanted.arithmetic = arithmetic_;
     wanted.arithmetic.is_adam = key.is_adam;
+    wanted.library_reuse_min = library_reuse_min(on_->facts(), options_);
   }
   return runners_.try_emplace(key, on_, lower_model(described_, wanted)).first->second;
 }
@@ -207,7 +220,7 @@ void loaded_model::train_together(plan_runner& runner, const plan_runner::turn& 
     counts.results += result_count(*node.request, micro_batches_);
     steps = std::max(steps, node.request->examples.size());
   }
-  const auto results = runner.run(counts, steps, [&](pass_table& table) {
+  const auto results = runner.run(now, counts, steps, [&](pass_table& table) {
     for (std::size_t i = 0; i < nodes.size(); ++i) {
       pass_entry entry = runner.placed(nodes[i].entry, now, i);
       entry.update.flag = table.result(first_results[i]);
@@ -266,7 +279,7 @@ std::vector<float> loaded_model::run_pieces(plan_purpose purpose,
   const auto take = [&](const plan_runner::turn& now) {
     const pass_table::sizes counts{
         .nodes = now.count, .passes = now.count, .results = 2 * now.count};
-    sums.append_range(runner.run(counts, 1, [&](pass_table& table) {
+    sums.append_range(runner.run(now, counts, 1, [&](pass_table& table) {
       for (std::size_t i = 0; i < now.count; ++i) {
         pass_entry entry = runner.placed(pieces[now.first + i], now, i);
         if (entry.results == 0) entry.results = table.result(2 * i);
@@ -354,7 +367,8 @@ std::uint64_t working_bytes(const model& learned, std::size_t batch, std::size_t
   const auto described = description_of(learned);
   const plan_options options{.examples = room_for(described, batch, micro_batches),
                              .micro_batches = micro_batches,
-                             .clips = true};
+                             .clips = true,
+                             .library_reuse_min = usual_library_reuse_min};
   return lower_model(described, options).workspace_bytes;
 }
 

@@ -32,6 +32,9 @@ struct load_options {
   std::uint64_t working_bytes_max = std::numeric_limits<std::uint64_t>::max();
   /// For tuning: replaces the tiles that have been chosen for a shape.
   std::function<tiling(const product_shape&, tiling)> retile{};
+  /// For tuning: in training, cuBLASLt or CLBlast takes each product with at least so many
+  /// multiplications for each element of its three matrices.
+  std::optional<std::size_t> library_reuse_min{};
 };
 
 /// `learned` has no `unsupported_part`.

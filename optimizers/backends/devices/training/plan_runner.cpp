@@ -13,11 +13,20 @@ namespace starling::optimizers::devices {
 namespace {
 
 constexpr std::size_t turn_nodes_max = 16'384;
+constexpr std::size_t library_recordings_max = 8;
 
 /// Four sizes of grid for each power of two bound the recordings. The other nodes are masked.
 std::size_t grid_nodes(std::size_t nodes) {
   const std::size_t unit = std::max(1UZ, std::bit_floor(nodes) / 4);
   return parts_of(nodes, unit) * unit;
+}
+
+library_product in_workspace(library_product product, std::span<const std::uint64_t> offsets,
+                             address workspace) {
+  product.a.first = workspace + (offsets[0] * sizeof(float));
+  product.b.first = workspace + (offsets[1] * sizeof(float));
+  product.c = workspace + (offsets[2] * sizeof(float));
+  return product;
 }
 
 }  // namespace
@@ -73,20 +82,31 @@ pass_entry plan_runner::placed(pass_entry entry, const turn& now, std::size_t no
   return entry;
 }
 
-const recording& plan_runner::recording_for(std::size_t nodes) {
-  auto& found = recordings_[nodes];
-  if (!found) {
-    auto launches = plan_.launches;
-    for (launch& one : launches) {
-      one.blocks[2] = static_cast<std::uint32_t>(nodes);
-      one.arguments.insert(one.arguments.begin(), table_->first());
+const recording& plan_runner::recording_for(const turn& now) {
+  const bool uses_library = std::ranges::any_of(
+      plan_.launches, [](const launch& one) { return one.product.has_value(); });
+  const std::size_t nodes = grid_nodes(now.count);
+  const auto key =
+      uses_library ? std::pair(now.count, now.workspace) : std::pair(nodes, address{0});
+  if (const auto found = recordings_.find(key); found != recordings_.end()) return *found->second;
+  if (uses_library && recordings_.size() >= library_recordings_max) recordings_.clear();
+  std::vector<launch> launches;
+  for (launch one : plan_.launches) {
+    if (one.product) {
+      for (std::size_t i = 0; i < now.count; ++i) {
+        const address workspace = now.workspace + (i * plan_.workspace_bytes);
+        launches.push_back({.product = in_workspace(*one.product, one.arguments, workspace)});
+      }
+      continue;
     }
-    found = on_->record(std::move(launches));
+    one.blocks[2] = static_cast<std::uint32_t>(nodes);
+    one.arguments.insert(one.arguments.begin(), table_->first());
+    launches.push_back(std::move(one));
   }
-  return *found;
+  return *recordings_.emplace(key, on_->record(std::move(launches))).first->second;
 }
 
-std::vector<float> plan_runner::run(pass_table::sizes counts, std::size_t steps,
+std::vector<float> plan_runner::run(const turn& now, pass_table::sizes counts, std::size_t steps,
                                     const std::function<void(pass_table&)>& fill) {
   counts.nodes = grid_nodes(counts.nodes);
   if (counts.bytes() > table_bytes_) {
@@ -97,7 +117,7 @@ std::vector<float> plan_runner::run(pass_table::sizes counts, std::size_t steps,
   }
   pass_table table(table_->first(), counts);
   fill(table);
-  const recording& step = recording_for(counts.nodes);
+  const recording& step = recording_for(now);
   on_->upload(table.bytes(), table_->first());
   for (std::size_t i = 0; i < steps; ++i) step.replay();
   std::vector<float> results(counts.results);

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "optimizers/backends/devices/training/pass_table.hpp"
@@ -34,18 +35,19 @@ class plan_runner {
   [[nodiscard]] pass_entry placed(pass_entry entry, const turn& now, std::size_t node) const;
 
   /// Uploads the table that `fill` writes, replays the plan `steps` times, and returns the results.
-  std::vector<float> run(pass_table::sizes counts, std::size_t steps,
+  std::vector<float> run(const turn& now, pass_table::sizes counts, std::size_t steps,
                          const std::function<void(pass_table&)>& fill);
 
  private:
-  [[nodiscard]] const recording& recording_for(std::size_t nodes);
+  [[nodiscard]] const recording& recording_for(const turn& now);
 
   std::shared_ptr<device> on_;
   plan plan_;
   memory constants_;
   memory table_;
   std::size_t table_bytes_ = 0;
-  std::map<std::size_t, std::unique_ptr<recording>> recordings_;  ///< By the nodes of the grid.
+  /// By the nodes of the grid; with products of a library, by the turn's nodes and its workspace.
+  std::map<std::pair<std::size_t, address>, std::unique_ptr<recording>> recordings_;
 };
 
 }  // namespace starling::optimizers::devices

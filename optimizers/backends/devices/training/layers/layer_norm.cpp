@@ -26,13 +26,15 @@ flow lower_layer_norm_back(plan_builder& b, kernel_call call, const layer_shape&
   const bool learns_scale = b.learns(scale);
   const std::size_t learned = (learns_scale ? width : 0) + (b.learns(scale + width) ? width : 0);
   call.entry = "normalise_rows_back";
-  call.constants.insert(
-      {{"TURNS", turns}, {"LEARNS", learned > 0}, {"PASSES", inputs.needs_deltas}, {"ADDS", 0}});
+  call.constants.insert({{"TURNS", turns},
+                         {"LEARNS", learned > 0},
+                         {"PASSES", inputs.needs_deltas},
+                         {"RUN", width % 4 == 0 ? 4 : 1}});
   call.blocks = parts_of(b.examples() * shape.pixels(), block_rows);
   const place parts = learned > 0 ? b.array(call.blocks * 2 * width) : place{};
-  const flow below = inputs.needs_deltas ? new_flow(b, inputs.width) : flow{};
-  call.arguments = {inputs.at, b.parameter(scale), deltas.at, parts, below.at, place{}};
-  b.add(std::move(call));
+  call.arguments = {inputs.at, b.parameter(scale), deltas.at, parts};
+  const flow below =
+      flow_of(b, extensible_call{.call = std::move(call)}, inputs.needs_deltas ? inputs.width : 0);
   if (learned == 0) return below;
   // If both blocks are learned, their gradients are neighbours, and one launch writes them.
   const std::size_t skipped = learns_scale ? 0 : width;

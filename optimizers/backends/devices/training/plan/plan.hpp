@@ -24,7 +24,9 @@ struct place {
 
 /// The launches of one step of one node. It holds no address, so it serves all nodes.
 struct plan {
-  /// Without their first argument, the table, and with one block in the third dimension.
+  /// Without their first argument, the table, and with one block in the third dimension. A
+  /// library's product has no addresses yet: its arguments are the offsets of a, b and c in the
+  /// workspace, in elements.
   std::vector<launch> launches;
   std::vector<std::uint32_t> constants;
   std::uint64_t workspace_bytes = 0;

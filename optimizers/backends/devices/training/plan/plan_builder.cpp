@@ -8,6 +8,7 @@
 
 #include "messages/assertion.hpp"
 #include "optimizers/backends/devices/training/plan/array_offsets.hpp"
+#include "optimizers/backends/devices/training/plan/library_products.hpp"
 
 namespace starling::optimizers::devices {
 
@@ -143,13 +144,26 @@ std::vector<parameter_block> plan_builder::blocks_with_gradient() const {
   return found;
 }
 
-void plan_builder::expand(const product& p, std::vector<pending_launch>& to) {
+void plan_builder::expand(const product& p, library_products& library,
+                          std::vector<pending_launch>& to) {
   const product_shape shape = shape_of(p, examples());
   tiling tiles = tiling_for(shape, options_.arithmetic.uses_mma);
   if (options_.retile) tiles = options_.retile(shape, tiles);
   const std::size_t each = split_size(p, shape);
   const place none;
-  const place parts = tiles.splits > 1 ? array(shape.batch * tiles.splits * each) : none;
+  place parts;
+  const auto by_library = library.lower(p);
+  if (by_library) {
+    for (const kernel_call& copy : by_library->copies) to.push_back(launch_of(copy));
+    to.push_back({.without_arguments = {.product = by_library->sizes},
+                  .arguments = {by_library->a, by_library->b, by_library->c}});
+    if (by_library->bias_sums) to.push_back(launch_of(*by_library->bias_sums));
+    if (!by_library->needs_epilogue) return;
+    tiles.splits = 1;
+    parts = by_library->c;
+  } else if (tiles.splits > 1) {
+    parts = array(shape.batch * tiles.splits * each);
+  }
   const std::size_t blocks =
       parts_of(shape.rows, tiles.rows) * parts_of(shape.columns, tiles.columns);
   pending_launch next{
@@ -158,8 +172,10 @@ void plan_builder::expand(const product& p, std::vector<pending_launch>& to) {
       .arguments = {p.a.at, p.b.at, p.c.value_or(none), p.bias.value_or(none),
                     p.addend.value_or(none), p.kept.value_or(none), p.bias_sums.value_or(none),
                     parts}};
-  to.push_back(next);
-  if (tiles.splits == 1) return;
+  if (!by_library) {
+    to.push_back(next);
+    if (tiles.splits == 1) return;
+  }
   constexpr std::size_t threads = 128;
   next.without_arguments.kernel.entry = "join_splits";
   next.without_arguments.kernel.threads = plane_of(threads, 1);
@@ -169,9 +185,10 @@ void plan_builder::expand(const product& p, std::vector<pending_launch>& to) {
 
 plan plan_builder::finish() && {
   std::vector<pending_launch> all;
+  library_products library(*this);
   for (auto& step : steps_) {
     if (const auto* p = std::get_if<product>(&step)) {
-      expand(*p, all);
+      expand(*p, library, all);
     } else if (const auto* call = std::get_if<extensible_call>(&step)) {
       all.push_back(launch_of(with_its_epilogue(*call)));
     } else {

@@ -16,6 +16,8 @@
 
 namespace starling::optimizers::devices {
 
+class library_products;
+
 enum class plan_purpose : std::uint8_t { training, evaluation, outputs };
 
 /// What a plan depends on besides the model.
@@ -26,6 +28,7 @@ struct plan_options {
   bool clips = false;
   product_arithmetic arithmetic{};
   std::function<tiling(const product_shape&, tiling)> retile{};  ///< As `load_options::retile`.
+  std::optional<std::size_t> library_reuse_min{};  ///< As in `load_options`; none: no library.
 };
 
 /// One launch of a kernel whose first parameter is the table.
@@ -109,7 +112,7 @@ class plan_builder {
   [[nodiscard]] std::size_t block_start(std::size_t offset) const;
   [[nodiscard]] place updated(std::size_t offset);
   [[nodiscard]] static pending_launch launch_of(kernel_call call);
-  void expand(const product& p, std::vector<pending_launch>& to);
+  void expand(const product& p, library_products& library, std::vector<pending_launch>& to);
 
   plan_options options_;
   std::map<std::size_t, block> blocks_;
