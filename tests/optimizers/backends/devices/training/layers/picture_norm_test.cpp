@@ -16,8 +16,9 @@ TEST_CASE("group norm and batch norm in a residual block are the processor's (sm
 
 TEST_CASE("norms of pictures that registers cannot hold are the processor's" *
           doctest::test_suite("devices")) {
-  support::check_stack({"conv 24 1", "batch_norm", "gelu", "group_norm 2", "gelu", "mean_pool"},
-                       {.shape = {27, 26, 3}, .classes = 24, .count = 5});
+  // After mean pooling the deltas would cancel, and the processor's long sums be too inexact.
+  support::check_stack({"conv 24 1", "batch_norm", "gelu", "group_norm 2", "gelu", "dense auto"},
+                       {.shape = {27, 26, 3}, .count = 5});
 }
 
 TEST_CASE("a batch norm with fixed blocks is the processor's" * doctest::test_suite("devices")) {
