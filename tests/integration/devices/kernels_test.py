@@ -18,6 +18,8 @@ KERNELS = pathlib.Path(__file__).resolve().parents[3] / "optimizers/backends/dev
 ARCHITECTURES = (75, 80, 86, 89, 90)
 # The runtime launches it itself, below the device that logs.
 UNLOGGED = "widen_bfloat16.cl\twiden_bfloat16\t256\t1\t1"
+# Oclgrind can crash if two threads compile at once, and the runtime has a thread for each core.
+ON_ONE_CORE = ("taskset", "--cpu-list", str(min(os.sched_getaffinity(0))))
 
 
 def run_suite(*words, **variables):
@@ -86,8 +88,9 @@ def under_oclgrind(cases, **variables):
     for program in PROGRAMS:
         with tempfile.TemporaryDirectory() as folder:
             log = pathlib.Path(folder, "log")
-            done = run_suite("oclgrind", "--data-races", "--max-errors", "5", "--log", str(log),
-                             program, f"--test-case={cases}", XDG_CACHE_HOME=folder, **variables)
+            done = run_suite(*ON_ONE_CORE, "oclgrind", "--data-races", "--max-errors", "5",
+                             "--log", str(log), program, f"--test-case={cases}",
+                             XDG_CACHE_HOME=folder, **variables)
             found += log.read_text("utf-8") if log.exists() else ""
             found += done.stdout if done.returncode != 0 else ""
     return found

@@ -79,9 +79,9 @@ FUNCTION void add_groups(const float* own, LOCAL float* columns, GLOBAL float* t
   BARRIER;
 }
 
-// A block takes TURNS × GROUPS rows. With LEARNS it writes their share of the gradients of the scale
-// and the shift to `parts`. With PASSES it writes the inputs' deltas: for the standardised row z,
-// and e = delta × scale, factor × (e - mean(e) - z mean(e z)).
+// A block takes TURNS × GROUPS rows. With LEARNS it writes their share of the gradients of the
+// scale and the shift to `parts`. With PASSES it writes the inputs' deltas: for the standardised
+// row z, and e = delta × scale, factor × (e - mean(e) - z mean(e z)).
 KERNEL(normalise_rows_back, u64 table, u64 inputs, u64 scale, u64 deltas, u64 parts,
        EPILOGUE_PARAMETERS) {
   SHARED float room[THREADS_X];

@@ -9,8 +9,8 @@ FUNCTION u32 rounded_pair(const float* x) {
   return bits_of(in_bfloat16(x[1])) | bits_of(in_bfloat16(x[0])) >> 16;
 }
 
-// A thread takes eight neighbours. With GROWS there are ROWS for each example. With HALVES it writes
-// bfloat16.
+// A thread takes eight neighbours. With GROWS there are ROWS for each example. With HALVES it
+// writes bfloat16.
 KERNEL(copy_factor, u64 table, u64 from, u64 to) {
   BEGIN_PASS;
   const u32 at = BLOCK_X * THREADS_X + THREAD_X, row = at / RUNS;

@@ -4,8 +4,8 @@
 #ifdef ENTRY_add_rows
 #define SHARES (THREADS_X / LANES)
 
-// A block takes LANES runs of four columns, and each of its SHARES every SHARES-th row. Zeros follow
-// the COLUMNS sums, up to WRITTEN.
+// A block takes LANES runs of four columns, and each of its SHARES every SHARES-th row. Zeros
+// follow the COLUMNS sums, up to WRITTEN.
 KERNEL(add_rows, u64 table, u64 from, u64 to) {
   SHARED float room[4 * THREADS_X];
   BEGIN_PASS;

@@ -21,7 +21,84 @@ class library_counter final : public support::forwarding_device {
   support::gpu::device_facts facts_ = inner()->facts();
 };
 
+/// Computes a library's products in float32 by three loops on the host, which Oclgrind can run.
+class looping_device final : public support::forwarding_device {
+ public:
+  using forwarding_device::forwarding_device;
+
+  [[nodiscard]] std::unique_ptr<support::gpu::recording> record(
+      std::vector<support::gpu::launch> launches) override {
+    auto made = std::make_unique<one_by_one>();
+    made->on = this;
+    made->launches = std::move(launches);
+    return made;
+  }
+
+ private:
+  struct one_by_one final : support::gpu::recording {
+    looping_device* on = nullptr;
+    std::vector<support::gpu::launch> launches;
+
+    void replay() const override {
+      for (const auto& one : launches) {
+        if (one.product) {
+          on->multiply(*one.product);
+        } else {
+          on->run({&one, 1});
+        }
+      }
+    }
+  };
+
+  auto matrix_of(const support::gpu::product_factor& factor, std::size_t rows,
+                 std::size_t columns) {
+    const std::size_t count = (factor.is_transposed ? columns : rows) * factor.stride;
+    return [factor, all = support::download_all<float>(*this, factor.first, count)](std::size_t i,
+                                                                                    std::size_t k) {
+      return all.at(factor.is_transposed ? (k * factor.stride) + i : (i * factor.stride) + k);
+    };
+  }
+
+  void multiply(const support::gpu::library_product& p) {
+    const auto a = matrix_of(p.a, p.rows, p.depth);
+    const auto b = matrix_of(p.b, p.depth, p.columns);
+    std::vector<float> c(std::size_t{p.rows} * p.c_stride);
+    for (std::size_t i = 0; i < p.rows; ++i) {
+      for (std::size_t j = 0; j < p.columns; ++j) {
+        for (std::size_t k = 0; k < p.depth; ++k) c[(i * p.c_stride) + j] += a(i, k) * b(k, j);
+      }
+    }
+    upload(std::as_bytes(std::span(c)), p.c);
+  }
+};
+
 }  // namespace
+
+TEST_CASE(
+    "nodes whose factors are copied for a library have the bits that they have alone (small)" *
+    doctest::test_suite("devices")) {
+  using namespace starling::optimizers;
+  const auto data = support::data_of({.shape = {1, 6}, .classes = 11, .is_text = true, .count = 3});
+  const auto learned = support::network_of({"embed 5", "linear auto"}, *data);
+  std::vector<training_request> requests;
+  for (std::uint32_t node = 0; node < 2; ++node) {
+    requests.push_back({.start = support::noisy_start(*learned, node + 1),
+                        .data = data,
+                        .rows = std::vector<std::uint32_t>(3UZ << node, node),
+                        .examples = std::vector<std::uint32_t>(node + 1, 3),
+                        .rule = sgd_steps{.rate = 0.1F}});
+  }
+  for (const auto& real : support::devices()) {
+    const auto on = std::make_shared<looping_device>(real);
+    const auto loaded = devices::load_model(on, learned, 1, {.library_reuse_min = 1});
+    CHECK(devices::difference_from_processor(*loaded, *learned, requests[0].start, data, 1e-4)
+              .value_or("") == "");
+    const auto together = loaded->train(requests);
+    for (std::size_t node = 0; node < 2; ++node) {
+      CHECK(loaded->train({&requests[node], 1}).front().parameters == together[node].parameters);
+    }
+  }
+}
 
 TEST_CASE("the shapes alone decide which products go to a library") {
   using namespace starling::optimizers;
