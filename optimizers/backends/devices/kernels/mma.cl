@@ -12,7 +12,11 @@
 
 FUNCTION u32 in_tf32(float x) {
   u32 bits;
+#if __CUDA_ARCH__ >= 900  // One instruction in the place of three; ties go to even.
+  asm("cvt.rn.tf32.f32 %0, %1;" : "=r"(bits) : "f"(x));
+#else
   asm("cvt.rna.tf32.f32 %0, %1;" : "=r"(bits) : "f"(x));
+#endif
   return bits;
 }
 

@@ -23,6 +23,7 @@ typedef long i64;
 #define LOCAL __local
 #define RESTRICT restrict
 #define BARRIER barrier(CLK_LOCAL_MEM_FENCE | CLK_GLOBAL_MEM_FENCE)
+#define PREFETCH(pointer)
 
 #define THREAD_X ((uint)get_local_id(0))
 #define THREAD_Y ((uint)get_local_id(1))
@@ -55,6 +56,7 @@ typedef long long i64;
 #define LOCAL
 #define RESTRICT __restrict__
 #define BARRIER __syncthreads()
+#define PREFETCH(pointer) asm volatile("prefetch.L2 [%0];" : : "l"(pointer))
 
 #define THREAD_X threadIdx.x
 #define THREAD_Y threadIdx.y

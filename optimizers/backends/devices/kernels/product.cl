@@ -37,33 +37,40 @@ FUNCTION i32 c_index(i32 batch, i32 row, i32 column) {
   return C_INDEX;
 }
 
-// Reads what `finish_run` needs of a run. Several of these can be in flight before the first store.
-FUNCTION void prepare_run(const destination* to, i32 batch, i32 row, i32 column, float* read) {
+FUNCTION void load_bias(const destination* to, i32 batch, i32 column, float* bias) {
+  if (BIASED) load_run(to->bias + batch * BIAS_STRIDE + column, COLUMNS - column, false, bias);
+}
+
+// What `finish_run` reads of a run. Several of these can be in flight before the first store.
+typedef struct {
+  float term[4];  // The parameters, or the addend.
+  float kept[4];
+} run_reads;
+
+FUNCTION void prepare_run(const destination* to, i32 batch, i32 row, i32 column, run_reads* read) {
   const i32 at = c_index(batch, row, column);
-  if (STORES && UPDATES) load_run(to->c + at, COLUMNS - column, C_VECTOR, read);
-  if (ADDS) load_run(to->addend + at, COLUMNS - column, C_VECTOR, read);
+  if (STORES && UPDATES) load_run(to->c + at, COLUMNS - column, C_VECTOR, read->term);
+  if (ADDS) load_run(to->addend + at, COLUMNS - column, C_VECTOR, read->term);
+  if (SLOPE) load_run(to->kept + at, COLUMNS - column, C_VECTOR, read->kept);
 }
 
 FUNCTION void finish_run(MEMORY_PARAMETER, const destination* to, i32 batch, i32 row, i32 column,
-                         float* x, float* read) {
+                         float* x, const float* bias, run_reads* read) {
   if (!STORES) return;
   const i32 at = c_index(batch, row, column), count = COLUMNS - column;
 #if UPDATES
-  add_correction(MEMORY, &to->update, to->c_offset + at, count, C_VECTOR, x, read);
-  take_step(MEMORY, &to->update, to->c_offset + at, count, C_VECTOR, x, read);
-  store_parameters(MEMORY, &to->update, to->c_offset + at, count, C_VECTOR, read);
+  add_correction(MEMORY, &to->update, to->c_offset + at, count, C_VECTOR, x, read->term);
+  take_step(MEMORY, &to->update, to->c_offset + at, count, C_VECTOR, x, read->term);
+  store_parameters(MEMORY, &to->update, to->c_offset + at, count, C_VECTOR, read->term);
 #else
-  float other[4];
-  if (BIASED) load_run(to->bias + batch * BIAS_STRIDE + column, count, false, other);
   UNROLL for (i32 i = 0; i < 4; ++i) {
     x[i] *= float_of(SCALE);
-    if (BIASED) x[i] += other[i];
-    if (ADDS) x[i] += read[i];
+    if (BIASED) x[i] += bias[i];
+    if (ADDS) x[i] += read->term[i];
   }
   if (KEEPS) store_run(x, count, C_VECTOR, to->kept + at);
-  if (SLOPE) load_run(to->kept + at, count, C_VECTOR, other);
   UNROLL for (i32 i = 0; i < 4; ++i) {
-    x[i] = SLOPE ? sloped(SLOPE, other[i], x[i]) : activated(CURVE, x[i]);
+    x[i] = SLOPE ? sloped(SLOPE, read->kept[i], x[i]) : activated(CURVE, x[i]);
   }
   store_run(x, count, C_VECTOR, to->c + at);
 #endif
@@ -89,40 +96,53 @@ FUNCTION i32 b_index(i32 batch, i32 i, i32 k) {
   return B_INDEX;
 }
 
-// One element, or four. It has no branch: for a zero it reads the operand's first, and drops that.
-FUNCTION void fetch(GLOBAL const float* from, i32 at, bool is_vector, float* to) {
-  float found[4];
-  load_run(from + max(at, 0), 1, is_vector, found);
-  UNROLL for (i32 e = 0; e < (is_vector ? 4 : 1); ++e) to[e] = at < 0 ? 0.0f : found[e];
+// One element, or four. Nothing here waits for them, so they arrive during a multiplication.
+FUNCTION void fetch(GLOBAL const float* from, i32 at, bool exists, bool is_vector, float* to) {
+  float found[4] = {0.0f, 0.0f, 0.0f, 0.0f};
+  if (exists) load_run(from + at, 1, is_vector, found);
+  UNROLL for (i32 e = 0; e < (is_vector ? 4 : 1); ++e) to[e] = found[e];
 }
 
-// A tile is moved in runs of four, along the direction in which its operand is stored.
-#define RUNS(side) (((side) * TILE_DEPTH / 4 + THREADS_X - 1) / THREADS_X)
-#define FOR_EACH_RUN(side, along_depth)                                   \
-  UNROLL for (i32 r = 0; r < RUNS(side); ++r) {                           \
-    const i32 run = r * THREADS_X + THREAD_X;                             \
-    const i32 i = along_depth ? run / 4 % side : run % (side / 4) * 4; \
-    const i32 k = along_depth ? run / (4 * side) * 16 + run % 4 * 4 : run / (side / 4);     \
-    if (side * TILE_DEPTH / 4 % THREADS_X != 0 && run >= side * TILE_DEPTH / 4) continue;
+// A tile is moved in runs of four, along the direction in which its operand is stored. Where that
+// is not the depth, a thread takes the LINES runs that share their words.
+#define LINES(along_depth) (along_depth ? 1 : PACKED)
+#define PIECES(side, along_depth) (side * TILE_DEPTH / 4 / LINES(along_depth))
+#define TURNS(side, along_depth) ((PIECES(side, along_depth) + THREADS_X - 1) / THREADS_X)
+#define FETCHED(name, side, along_depth) float name[TURNS(side, along_depth)][LINES(along_depth)][4]
+#define FOR_EACH_PIECE(side, along_depth)                                                  \
+  UNROLL for (i32 r = 0; r < TURNS(side, along_depth); ++r) {                              \
+    const u32 own = THREAD_X % THREADS_X, before = r * THREADS_X;                          \
+    const u32 i = PIECE_I(side, along_depth, before) + PIECE_I(side, along_depth, own);    \
+    const u32 k = PIECE_K(side, along_depth, before) + PIECE_K(side, along_depth, own);    \
+    if (PIECES(side, along_depth) < THREADS_X && own >= PIECES(side, along_depth)) continue;
+// All sizes are powers of two, so these add up over the bits of `piece`.
+#define PIECE_I(side, along_depth, piece) (along_depth ? piece / 4 % side : piece % (side / 4) * 4)
+#define PIECE_K(side, along_depth, piece) \
+  (along_depth ? piece / (4 * side) * 16 + piece % 4 * 4 : piece / (side / 4) * PACKED)
 
-#define FETCH(side, along_depth, is_vector, index, from, first, end, first_k, to)          \
-  FOR_EACH_RUN(side, along_depth)                                                          \
-    UNROLL for (i32 e = 0; e < (is_vector ? 1 : 4); ++e) {                                 \
-      const i32 own_i = first + i + (along_depth ? 0 : e);                                 \
-      const i32 own_k = first_k + k + (along_depth ? e : 0);                               \
-      const i32 at = (own_i < end) & (own_k < end_k) ? index(batch, own_i, own_k) : -1;    \
-      fetch(from, at, is_vector, to[r] + e);                                               \
-    }                                                                                      \
+#define FETCH(side, along_depth, is_vector, index, from, first, end, first_k, to)       \
+  FOR_EACH_PIECE(side, along_depth)                                                     \
+    UNROLL for (i32 n = 0; n < 4 * LINES(along_depth); n += is_vector ? 4 : 1) {        \
+      const i32 own_i = first + i + (along_depth ? 0 : n % 4);                          \
+      const i32 own_k = first_k + k + (along_depth ? n : n / 4);                        \
+      const i32 at = index(batch, own_i, own_k);                                        \
+      const bool exists = (own_i < end) & (own_k < end_k) & (at >= 0);                  \
+      fetch(from, at, exists, is_vector, to[r][n / 4] + n % 4);                         \
+    }                                                                                   \
   }
 
-#define STAGE(side, along_depth, from, tile)                                               \
-  FOR_EACH_RUN(side, along_depth)                                                          \
-    if (along_depth) {                                                                     \
-      UNROLL for (i32 e = 0; e < 4; ++e) tile[IN_TILE(side, k + e, i)] = from[r][e];       \
-    } else {                                                                               \
-      *(LOCAL float4*)(tile + IN_TILE(side, k, i)) =                                       \
-          FLOAT4(from[r][0], from[r][1], from[r][2], from[r][3]);                          \
-    }                                                                                      \
+#define STAGE(side, along_depth, from, tile)                                                    \
+  FOR_EACH_PIECE(side, along_depth)                                                             \
+    LOCAL float* to = tile + IN_TILE(side, k / PACKED, i);                                      \
+    const float *x = from[r][0], *y = from[r][LINES(along_depth) - 1];                          \
+    if (along_depth) {                                                                          \
+      UNROLL for (i32 e = 0; e < 4; e += PACKED) {                                              \
+        to[e / PACKED * TILE_STRIDE(side)] = word_of(x[e], x[e + PACKED - 1]);                  \
+      }                                                                                         \
+    } else {                                                                                    \
+      *(LOCAL float4*)to = FLOAT4(word_of(x[0], y[0]), word_of(x[1], y[1]), word_of(x[2], y[2]), \
+                                  word_of(x[3], y[3]));                                         \
+    }                                                                                           \
   }
 
 #define FETCH_BOTH(first_k)                                                                    \
@@ -132,6 +152,16 @@ FUNCTION void fetch(GLOBAL const float* from, i32 at, bool is_vector, float* to)
 
 #define SUM_SIDE (SUMS == 1 ? TILE_ROWS : TILE_COLUMNS)
 #define SUMS_EACH ((SUM_SIDE + THREADS_X - 1) / THREADS_X)
+
+#define FOR_FOUR_RUNS                                                                  \
+  UNROLL for (i32 n = 0; n < 4; ++n) {                                                 \
+    const i32 i = (first + 4 * n) / EACH_COLUMNS, j = (first + 4 * n) % EACH_COLUMNS;  \
+    const i32 row = first_row + row_of(i), column = first_column + column_of(j / 4);   \
+    if (row >= rows || column >= COLUMNS) continue;
+
+// In a shallow product, what the epilogue reads is brought into the cache meanwhile.
+#define PREFETCHES (SPLITS == 1 && STORES && (UPDATES || SLOPE || ADDS))
+#define PREFETCH_DEPTH_MAX 128
 
 // The next tiles are fetched into registers while the present ones are multiplied.
 KERNEL(product, PRODUCT_PARAMETERS) {
@@ -153,38 +183,51 @@ KERNEL(product, PRODUCT_PARAMETERS) {
     UNROLL for (i32 j = 0; j < EACH_COLUMNS; ++j) sums[i][j] = 0.0f;
   }
   UNROLL for (i32 s = 0; s < SUMS_EACH; ++s) totals[s] = 0.0f;
-  float next_a[RUNS(TILE_ROWS)][4], next_b[RUNS(TILE_COLUMNS)][4];
+  FETCHED(next_a, TILE_ROWS, A_ALONG_DEPTH);
+  FETCHED(next_b, TILE_COLUMNS, B_ALONG_DEPTH);
   FETCH_BOTH(begin_k)
+  if (PREFETCHES && depth <= PREFETCH_DEPTH_MAX) {
+    for (u32 n = 8 * THREAD_X; n < TILE_ROWS * TILE_COLUMNS; n += 8 * THREADS_X) {
+      const i32 row = first_row + n / TILE_COLUMNS, column = first_column + n % TILE_COLUMNS;
+      if (row >= rows || column >= COLUMNS) continue;
+      const u64 read = UPDATES ? c : SLOPE ? kept : addend;
+      PREFETCH(PLACE(float, read) + c_index(batch, row, column));
+    }
+  }
   for (i32 at_k = begin_k; at_k < end_k; at_k += TILE_DEPTH) {
     STAGE(TILE_ROWS, A_ALONG_DEPTH, next_a, tile_a)
     STAGE(TILE_COLUMNS, B_ALONG_DEPTH, next_b, tile_b)
-    BARRIER;
+    // Before the barrier, or the compiler delays the loads to save registers.
     FETCH_BOTH(at_k + TILE_DEPTH)
+    BARRIER;
     multiply_tiles(tile_a, tile_b, exchange, sums);
     UNROLL for (i32 s = 0; s < SUMS_EACH; ++s) {
       const i32 i = s * THREADS_X + THREAD_X;
       if (!adds_up || i >= SUM_SIDE) continue;
       LOCAL const float* tile = SUMS == 1 ? (LOCAL float*)tile_a : (LOCAL float*)tile_b;
-      for (i32 k = 0; k < TILE_DEPTH; ++k) totals[s] += tile[IN_TILE(SUM_SIDE, k, i)];
+      UNROLL for (i32 k = 0; k < TILE_WORDS; ++k) {
+        totals[s] += sum_in(tile[IN_TILE(SUM_SIDE, k, i)]);
+      }
     }
     BARRIER;
   }
 
   const destination to = DESTINATION;
   GLOBAL float* part = PLACE(float, parts) + (SPLITS == 1 ? 0 : BLOCK_Y * PART_SIZE);
-  UNROLL for (i32 square = 0; square < EACH_ROWS * EACH_COLUMNS / 16; ++square) {
-    const i32 down = square / (EACH_COLUMNS / 4), across = square % (EACH_COLUMNS / 4);
-    const i32 row = first_row + row_of(down), column = first_column + column_of(across);
-    if (column >= COLUMNS) continue;
-    float read[4][4];
-    UNROLL for (i32 i = 0; i < 4; ++i) {
-      if (SPLITS == 1 && row + i < rows) prepare_run(&to, batch, row + i, column, read[i]);
+  float biases[EACH_COLUMNS];
+  UNROLL for (i32 j = 0; j < EACH_COLUMNS; j += 4) {
+    if (SPLITS == 1) load_bias(&to, batch, first_column + column_of(j / 4), biases + j);
+  }
+  // Four runs at a time, row after row.
+  UNROLL for (i32 first = 0; first < EACH_ROWS * EACH_COLUMNS; first += 16) {
+    run_reads read[4];
+    FOR_FOUR_RUNS
+      if (SPLITS == 1) prepare_run(&to, batch, row, column, read + n);
     }
-    UNROLL for (i32 i = 0; i < 4; ++i) {
-      if (row + i >= rows) continue;
-      float* x = sums[4 * down + i] + 4 * across;
-      if (SPLITS == 1) finish_run(MEMORY, &to, batch, row + i, column, x, read[i]);
-      if (SPLITS > 1) store_run(x, 4, true, part + (row + i) * PADDED_COLUMNS + column);
+    FOR_FOUR_RUNS
+      float* x = sums[i] + j;
+      if (SPLITS == 1) finish_run(MEMORY, &to, batch, row, column, x, biases + j, read + n);
+      if (SPLITS > 1) store_run(x, 4, true, part + (row * PADDED_COLUMNS + column));
     }
   }
   UNROLL for (i32 s = 0; s < SUMS_EACH; ++s) {
@@ -205,21 +248,25 @@ KERNEL(join_splits, PRODUCT_PARAMETERS) {
   if (at >= PART_SIZE) return;
   const i32 row = at / PADDED_COLUMNS, column = at % PADDED_COLUMNS;
   const i32 first_sum = at - rows * PADDED_COLUMNS;
-  const i32 count = first_sum < 0 ? 4 : SUM_COUNT - first_sum;
   GLOBAL const float* part = PLACE(float, parts) + batch * SPLITS * PART_SIZE + at;
-  float x[4] = {0.0f, 0.0f, 0.0f, 0.0f}, read[4];
-  for (i32 split = 0; split < SPLITS; ++split) {
-    load_run(part + split * PART_SIZE, count, count >= 4, read);
-    UNROLL for (i32 i = 0; i < 4; ++i) x[i] += read[i];
+  float x[4] = {0.0f, 0.0f, 0.0f, 0.0f};
+  _Pragma("unroll 8") for (i32 split = 0; split < SPLITS; ++split) {
+    float term[4];
+    load_run(part + split * PART_SIZE, 4, true, term);
+    UNROLL for (i32 i = 0; i < 4; ++i) x[i] += term[i];
   }
   const destination to = DESTINATION;
   if (first_sum < 0) {
-    prepare_run(&to, batch, row, column, read);
-    finish_run(MEMORY, &to, batch, row, column, x, read);
+    float biases[4];
+    run_reads read;
+    load_bias(&to, batch, column, biases);
+    prepare_run(&to, batch, row, column, &read);
+    finish_run(MEMORY, &to, batch, row, column, x, biases, &read);
     return;
   }
   UNROLL for (i32 i = 0; i < 4; ++i) {
-    if (i < count) finish_sum(MEMORY, &to, batch * BIAS_STRIDE + first_sum + i, x[i]);
+    if (first_sum + i >= SUM_COUNT) continue;
+    finish_sum(MEMORY, &to, batch * BIAS_STRIDE + first_sum + i, x[i]);
   }
 }
 #endif

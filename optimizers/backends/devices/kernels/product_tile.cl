@@ -1,16 +1,21 @@
 // The innermost product: of a tile of A and one of B in shared memory, into each thread's
-// EACH_ROWS × EACH_COLUMNS sums. In both forms these are squares of 4 × 4 neighbours, which begin
-// at `row_of` and `column_of`. FACTORS: 0 float32, 1 TF32, 2 bfloat16.
+// EACH_ROWS × EACH_COLUMNS sums. Their rows are `row_of`, and their columns are runs of four, which
+// begin at `column_of`. FACTORS: 0 float32, 1 TF32, 2 bfloat16.
 #include "bfloat16.cl"
 
-// Where a tile holds its i-th row or column at depth k. The padding and the exchange of groups of
-// eight keep the threads of a warp in different banks, both when they store and when they load.
-#define TILE_SIZE(side) (TILE_DEPTH * ((side) + 8))
-#define IN_TILE(side, k, i) ((k) * ((side) + 8) + ((i) ^ ((((k) & 12) * 2) & ((side) - 1))))
+// A tile holds factors that are already rounded, PACKED depths in each word.
+#define PACKED (USES_MMA && FACTORS == 2 ? 2 : 1)
+#define TILE_WORDS (TILE_DEPTH / PACKED)
 
-FUNCTION void load_four(LOCAL const float* from, float* to) {
-  const float4 all = *(LOCAL const float4*)from;
-  to[0] = all.x, to[1] = all.y, to[2] = all.z, to[3] = all.w;
+// Where a tile holds the k-th word of its i-th row or column. The two paddings keep the threads of
+// a warp in different banks, both when they store and when they load.
+#define TILE_STRIDE(side) ((side) + 8)
+#define IN_TILE(side, k, i) ((k) * TILE_STRIDE(side) + (k) / 4 * 8 + (i))
+#define TILE_SIZE(side) IN_TILE(side, TILE_WORDS, 0)
+
+// The sum of the factors in a word.
+FUNCTION float sum_in(float word) {
+  return PACKED == 1 ? word : float_of(bits_of(word) << 16) + float_of(bits_of(word) & ~0xffffu);
 }
 
 #if !USES_MMA
@@ -18,11 +23,20 @@ FUNCTION void load_four(LOCAL const float* from, float* to) {
 #define EXCHANGE_SIZE 1
 #define ACROSS (TILE_COLUMNS / EACH_COLUMNS)
 
-FUNCTION i32 row_of(i32 square) {
-  return (square * (TILE_ROWS / EACH_ROWS) + THREAD_X / ACROSS) * 4;
+FUNCTION float word_of(float first, float last) {
+  return FACTORS == 2 ? in_bfloat16(first) : first;
 }
-FUNCTION i32 column_of(i32 square) {
-  return (square * ACROSS + THREAD_X % ACROSS) * 4;
+
+FUNCTION i32 row_of(i32 i) {
+  return (i / 4 * (TILE_ROWS / EACH_ROWS) + THREAD_X / ACROSS) * 4 + i % 4;
+}
+FUNCTION i32 column_of(i32 run) {
+  return (run * ACROSS + THREAD_X % ACROSS) * 4;
+}
+
+FUNCTION void load_four(LOCAL const float* from, float* to) {
+  const float4 all = *(LOCAL const float4*)from;
+  to[0] = all.x, to[1] = all.y, to[2] = all.z, to[3] = all.w;
 }
 
 FUNCTION void multiply_tiles(LOCAL const float* a, LOCAL const float* b, LOCAL u32* exchange,
@@ -30,15 +44,11 @@ FUNCTION void multiply_tiles(LOCAL const float* a, LOCAL const float* b, LOCAL u
   UNROLL for (i32 k = 0; k < TILE_DEPTH; ++k) {
     float x[EACH_ROWS], y[EACH_COLUMNS];
     UNROLL for (i32 i = 0; i < EACH_ROWS; i += 4) {
-      load_four(a + IN_TILE(TILE_ROWS, k, row_of(i / 4)), x + i);
+      load_four(a + IN_TILE(TILE_ROWS, k, row_of(i)), x + i);
     }
     UNROLL for (i32 j = 0; j < EACH_COLUMNS; j += 4) {
       load_four(b + IN_TILE(TILE_COLUMNS, k, column_of(j / 4)), y + j);
     }
-#if FACTORS == 2
-    UNROLL for (i32 i = 0; i < EACH_ROWS; ++i) x[i] = in_bfloat16(x[i]);
-    UNROLL for (i32 j = 0; j < EACH_COLUMNS; ++j) y[j] = in_bfloat16(y[j]);
-#endif
     UNROLL for (i32 i = 0; i < EACH_ROWS; ++i) {
       UNROLL for (i32 j = 0; j < EACH_COLUMNS; ++j) sums[i][j] = fma(x[i], y[j], sums[i][j]);
     }
@@ -47,52 +57,55 @@ FUNCTION void multiply_tiles(LOCAL const float* a, LOCAL const float* b, LOCAL u
 
 #else
 
-// A warp takes 8 EACH_ROWS × 32 sums, by mma.sync of 16 × 8. The instruction does not care which
-// rows, columns and depths it is given, so they are chosen to make every load a float4. With
-// g = lane / 4 and t = lane % 4, of each 32 × 32:
-//   rows g and g + 8 of its i-th fragment of A    are the rows 4 g + 2 i and 4 g + 2 i + 1,
-//   column c of its j-th fragment of B            is the column 4 c + j,
-//   the depths that a lane holds                  are t, t + 4, t + 8 and t + 12.
+// A warp takes 8 EACH_ROWS × 4 EACH_COLUMNS sums, by mma.sync of 16 × 8. The instruction does not
+// care which rows and columns it is given, so they are chosen to make every load a float2, and to
+// let four lanes store 16 neighbours. With g = lane / 4, of each 16 × 16:
+//   rows g and g + 8 of the fragment of A    are the rows 2 g and 2 g + 1,
+//   column c of the j-th fragment of B       is the column 2 c + j.
 #include "mma.cl"
 
-#define WARP_ROW (THREAD_X / 32 / (TILE_COLUMNS / 32) * 8 * EACH_ROWS)
-#define WARP_COLUMN (THREAD_X / 32 % (TILE_COLUMNS / 32) * 32)
+#define WARPS_ACROSS (TILE_COLUMNS / (4 * EACH_COLUMNS))
+#define WARP_ROW (THREAD_X / 32 / WARPS_ACROSS * 8 * EACH_ROWS)
+#define WARP_COLUMN (THREAD_X / 32 % WARPS_ACROSS * 4 * EACH_COLUMNS)
 
-FUNCTION i32 row_of(i32 square) {
-  return WARP_ROW + 32 * square + 4 * GROUP;
-}
-FUNCTION i32 column_of(i32 square) {
-  return WARP_COLUMN + 8 * IN_GROUP + 4 * square;
+FUNCTION float word_of(float first, float last) {
+  return float_of(FACTORS == 1 ? in_tf32(first) : bfloat16_pair(first, last));
 }
 
-// The r-th register of a row or a column, from `x[depth / 4][i]`.
-#if FACTORS == 1
-#define MMA_DEPTH 8
-#define REGISTER(x, r, i) in_tf32(x[r][i])
-#else
-#define MMA_DEPTH 16
-#define REGISTER(x, r, i) bfloat16_pair(x[2 * (r)][i], x[2 * (r) + 1][i])
-#endif
+FUNCTION i32 row_of(i32 i) {
+  return WARP_ROW + i / 2 * 16 + 2 * GROUP + i % 2;
+}
+FUNCTION i32 column_of(i32 run) {
+  return WARP_COLUMN + 16 * run + 4 * IN_GROUP;
+}
+
+FUNCTION void load_two(LOCAL const float* from, u32* to) {
+  const float2 both = *(LOCAL const float2*)from;
+  to[0] = bits_of(both.x), to[1] = bits_of(both.y);
+}
 
 FUNCTION void multiply_tiles(LOCAL const float* a, LOCAL const float* b, LOCAL u32* exchange,
                              float (*sums)[EACH_COLUMNS]) {
-  UNROLL_MMA for (i32 k = 0; k < TILE_DEPTH; k += MMA_DEPTH) {
-    float x[MMA_DEPTH / 4][EACH_ROWS], y[MMA_DEPTH / 4][4];
-    UNROLL for (i32 q = 0; q < MMA_DEPTH / 4; ++q) {
-      const i32 depth = k + 4 * q + IN_GROUP;
-      UNROLL for (i32 i = 0; i < EACH_ROWS; i += 4) {
-        load_four(a + IN_TILE(TILE_ROWS, depth, row_of(i / 4)), x[q] + i);
+  a += IN_GROUP * TILE_STRIDE(TILE_ROWS) + WARP_ROW + 2 * GROUP;
+  b += IN_GROUP * TILE_STRIDE(TILE_COLUMNS) + WARP_COLUMN + 2 * GROUP;
+  UNROLL_MMA for (i32 k = 0; k < TILE_WORDS; k += 8) {
+    u32 x[EACH_ROWS / 2][4], y[2][EACH_COLUMNS / 2];
+    UNROLL for (i32 q = 0; q < 2; ++q) {
+      UNROLL for (i32 i = 0; i < EACH_ROWS / 2; ++i) {
+        load_two(a + IN_TILE(TILE_ROWS, k + 4 * q, 16 * i), x[i] + 2 * q);
       }
-      load_four(b + IN_TILE(TILE_COLUMNS, depth, WARP_COLUMN + 4 * GROUP), y[q]);
+      UNROLL for (i32 j = 0; j < EACH_COLUMNS / 4; ++j) {
+        load_two(b + IN_TILE(TILE_COLUMNS, k + 4 * q, 16 * j), y[q] + 2 * j);
+      }
     }
-    UNROLL_MMA for (i32 n = 0; n < EACH_ROWS * 2; ++n) {
-      const i32 i = n / 4 * 2, j = n % 4;
-      const u32 of_a[4] = {REGISTER(x, 0, i), REGISTER(x, 0, i + 1), REGISTER(x, 1, i),
-                           REGISTER(x, 1, i + 1)};
-      const u32 of_b[2] = {REGISTER(y, 0, j), REGISTER(y, 1, j)};
-      float c[4] = {sums[i][j], sums[i][j + 4], sums[i + 1][j], sums[i + 1][j + 4]};
-      mma(of_a, of_b, exchange, c);
-      sums[i][j] = c[0], sums[i][j + 4] = c[1], sums[i + 1][j] = c[2], sums[i + 1][j + 4] = c[3];
+    UNROLL_MMA for (i32 n = 0; n < EACH_ROWS * EACH_COLUMNS / 4; ++n) {
+      const i32 i = n / (EACH_COLUMNS / 2), j = n % (EACH_COLUMNS / 2);
+      const u32 of_b[2] = {y[0][j], y[1][j]};
+      float* upper = sums[2 * i] + j / 2 * 4 + j % 2;
+      float* lower = sums[2 * i + 1] + j / 2 * 4 + j % 2;
+      float c[4] = {upper[0], upper[2], lower[0], lower[2]};
+      mma(x[i], of_b, exchange, c);
+      upper[0] = c[0], upper[2] = c[1], lower[0] = c[2], lower[2] = c[3];
     }
   }
 }

@@ -72,7 +72,7 @@ std::vector<device_figure> launch_figures(std::span<const launch_time> step) {
   return figures;
 }
 
-tiling trial_tiling(std::size_t trial, const product_shape& shape, tiling chosen, bool uses_mma) {
+tiling trial_tiling(std::size_t trial, const product_shape& shape, tiling chosen) {
   constexpr std::array<tiling, tiling_trials - 2> tried{{{32, 32, 32},
                                                          {32, 64, 32},
                                                          {32, 128, 32},
@@ -92,7 +92,7 @@ tiling trial_tiling(std::size_t trial, const product_shape& shape, tiling chosen
     return std::max(least, std::min(wanted, std::bit_ceil(extent)));
   };
   chosen.rows = side(tried.at(trial).rows, shape.rows, 32);
-  chosen.columns = side(tried.at(trial).columns, shape.columns, uses_mma ? 32 : 16);
+  chosen.columns = side(tried.at(trial).columns, shape.columns, 16);
   chosen.depth = tried.at(trial).depth;
   return chosen;
 }

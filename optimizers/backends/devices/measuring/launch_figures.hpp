@@ -13,8 +13,7 @@ namespace starling::optimizers::devices {
 
 constexpr std::size_t tiling_trials = 10;
 /// What the `trial`-th attempt puts in the place of the `chosen` tiling.
-[[nodiscard]] tiling trial_tiling(std::size_t trial, const product_shape& shape, tiling chosen,
-                                  bool uses_mma);
+[[nodiscard]] tiling trial_tiling(std::size_t trial, const product_shape& shape, tiling chosen);
 
 /// A figure for each kind of product, with the times of its tilings. The first of `steps` has the
 /// chosen tilings.

@@ -142,13 +142,10 @@ void measure_case(const std::shared_ptr<device>& on, const device_case& wanted,
   if (has(measured_part::rounds)) measure_rounds(*on, swarm, trained.nodes, how, report);
   if (has(measured_part::launches)) std::ranges::for_each(launch_figures(profile()), report);
   if (!has(measured_part::tiles)) return;
-  const bool uses_mma =
-      trained.factors != factor_precision::float32 && on->facts().has_tensor_cores;
   std::vector<std::vector<launch_time>> trials{profile()};
   for (std::size_t i = 0; i < tiling_trials; ++i) {
-    swarm.retile([=](const product_shape& shape, tiling chosen) {
-      return trial_tiling(i, shape, chosen, uses_mma);
-    });
+    swarm.retile(
+        [=](const product_shape& shape, tiling chosen) { return trial_tiling(i, shape, chosen); });
     trials.push_back(profile());
   }
   std::ranges::for_each(tiling_figures(trials), report);

@@ -26,7 +26,7 @@ void assert_consistent(const product& p, const tiling& tiles, const product_arit
   const auto is_side = [](std::size_t side, std::size_t least) {
     return std::has_single_bit(side) && side >= least && side <= 128;
   };
-  STARLING_ASSERT(is_side(tiles.rows, 32) && is_side(tiles.columns, how.uses_mma ? 32 : 16) &&
+  STARLING_ASSERT(is_side(tiles.rows, 32) && is_side(tiles.columns, 16) &&
                       (tiles.depth == 16 || tiles.depth == 32) && tiles.splits > 0,
                   "there is no such tile");
   STARLING_ASSERT(how.uses_mma ? how.factors != factor_precision::float32
@@ -37,6 +37,38 @@ void assert_consistent(const product& p, const tiling& tiles, const product_arit
   STARLING_ASSERT(!p.updates || (!p.bias && !p.addend && !p.kept && p.scale == 1),
                   "an update excludes the other epilogues");
   STARLING_ASSERT(p.batch == 1 || !p.c_index.empty(), "a batch needs an index of C");
+}
+
+/// The sums of one thread.
+struct thread_share {
+  std::size_t rows = 4;
+  std::size_t columns = 4;
+};
+
+thread_share share_of(const tiling& tiles, bool uses_mma) {
+  const std::size_t area = tiles.rows * tiles.columns;
+  if (area >= 8'192) return {.rows = 8, .columns = 8};
+  if (uses_mma) return {.rows = 4, .columns = tiles.columns == 16 ? 4UZ : 8UZ};
+  return {.rows = area >= 4'096 ? 8UZ : 4UZ, .columns = 4};
+}
+
+/// The longest side of a tile that pads the extent little more than the shortest does.
+std::size_t side_for(std::size_t extent, std::size_t shortest) {
+  const auto padded = [=](std::size_t side) { return parts_of(extent, side) * side; };
+  std::size_t side = 128;
+  while (6 * padded(side) > 7 * padded(shortest)) side /= 2;
+  return side;
+}
+
+std::size_t blocks_of(const product_shape& shape, const tiling& tiles) {
+  return parts_of(shape.rows, tiles.rows) * parts_of(shape.columns, tiles.columns) * shape.batch;
+}
+
+/// A split writes and reads its tile once more, so it must be much deeper than the tile is wide.
+std::size_t splits_for(const product_shape& shape, const tiling& tiles) {
+  constexpr std::size_t blocks_wanted = 32;
+  const std::size_t depth_min = std::max(256UZ, 4 * std::min(tiles.rows, tiles.columns));
+  return std::max(1UZ, std::min(shape.depth / depth_min, blocks_wanted / blocks_of(shape, tiles)));
 }
 
 }  // namespace
@@ -59,28 +91,27 @@ product_shape shape_of(const product& p, std::size_t examples) {
 }
 
 tiling tiling_for(const product_shape& shape, bool uses_mma) {
-  constexpr std::size_t large = 512, blocks_wanted = 32, split_depth_min = 256;
-  const auto side = [](std::size_t extent, std::size_t least) {
-    return std::clamp<std::size_t>(std::bit_ceil(extent), least, 64);
-  };
-  tiling tiles{.rows = side(shape.rows, 32), .columns = side(shape.columns, uses_mma ? 32 : 16)};
-  // Two warps that fetch 128 rows of a convolution beside their fragments would spill registers.
-  const bool may_be_tall = !uses_mma || tiles.columns > 32;
-  if (shape.rows >= large && shape.depth >= 64 && may_be_tall) tiles.rows = 128;
-  if (tiles.rows == 128 && shape.columns >= large) tiles.columns = 128;
-  tiles.depth = uses_mma || tiles.rows == 128 || tiles.columns == 16 || shape.depth <= 16 ? 16 : 32;
-  const std::size_t blocks =
-      parts_of(shape.rows, tiles.rows) * parts_of(shape.columns, tiles.columns) * shape.batch;
-  tiles.splits =
-      std::max<std::size_t>(1, std::min(shape.depth / split_depth_min, blocks_wanted / blocks));
+  tiling tiles{.rows = side_for(shape.rows, 32), .columns = side_for(shape.columns, 16)};
+  // A shallow product waits for memory, which more and smaller blocks hide better.
+  const std::size_t area_max = shape.depth < 64 ? 4'096 : 16'384;
+  constexpr std::size_t blocks_min = 6;
+  while (std::max(tiles.rows, tiles.columns) > 32 &&
+         (tiles.rows * tiles.columns > area_max ||
+          blocks_of(shape, tiles) * splits_for(shape, tiles) < blocks_min)) {
+    (tiles.rows > tiles.columns ? tiles.rows : tiles.columns) /= 2;
+  }
+  // Registers hold a thread's sums, and its part of the next tiles.
+  const thread_share each = share_of(tiles, uses_mma);
+  const bool is_light = each.rows * each.columns <= 32 && tiles.rows < 128;
+  tiles.depth = is_light && shape.depth > 16 ? 32 : 16;
+  tiles.splits = splits_for(shape, tiles);
   return tiles;
 }
 
 kernel_request kernel_for(const product& p, const product_shape& shape, const tiling& tiles,
                           const product_arithmetic& how) {
   assert_consistent(p, tiles, how);
-  const std::size_t each_rows = tiles.rows == 128 ? 8 : 4;
-  const std::size_t each_columns = how.uses_mma || tiles.columns == 128 ? 8 : 4;
+  const thread_share each = share_of(tiles, how.uses_mma);
   const std::size_t split_depth =
       parts_of(parts_of(shape.depth, tiles.splits), tiles.depth) * tiles.depth;
   const std::map<std::string, std::size_t> numbers{
@@ -92,10 +123,11 @@ kernel_request kernel_for(const product& p, const product_shape& shape, const ti
       {"TILE_ROWS", tiles.rows},
       {"TILE_COLUMNS", tiles.columns},
       {"TILE_DEPTH", tiles.depth},
-      {"EACH_ROWS", each_rows},
-      {"EACH_COLUMNS", each_columns},
+      {"EACH_ROWS", each.rows},
+      {"EACH_COLUMNS", each.columns},
       {"SPLITS", tiles.splits},
       {"SPLIT_DEPTH", tiles.splits == 1 ? 0 : split_depth},
+      {"ONE_TURN", shape.depth <= tiles.depth},
       {"FACTORS", std::to_underlying(how.factors)},
       {"USES_MMA", how.uses_mma},
       {"A_ALONG_DEPTH", p.a.is_along_depth},
@@ -114,7 +146,7 @@ kernel_request kernel_for(const product& p, const product_shape& shape, const ti
       {"BIAS_STRIDE", p.bias_stride},
       {"UPDATES", p.updates},
       {"ADAM", p.updates && how.is_adam}};
-  const auto threads = tiles.rows / each_rows * (tiles.columns / each_columns);
+  const auto threads = tiles.rows / each.rows * (tiles.columns / each.columns);
   kernel_request request{.file = p.file,
                          .entry = "product",
                          .constants = p.constants,

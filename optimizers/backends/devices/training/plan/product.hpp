@@ -72,7 +72,7 @@ struct product {
 /// How blocks divide a product. It decides the order of the sums.
 struct tiling {
   std::size_t rows = 0;     ///< Of a block: 32, 64 or 128.
-  std::size_t columns = 0;  ///< The same, or 16 without tensor cores.
+  std::size_t columns = 0;  ///< The same, or 16.
   std::size_t depth = 0;    ///< 16 or 32.
   std::size_t splits = 1;   ///< Blocks that share a sum, which a second launch then joins.
 };
