@@ -197,8 +197,9 @@ KERNEL(product, PRODUCT_PARAMETERS) {
   for (i32 at_k = begin_k; at_k < end_k; at_k += TILE_DEPTH) {
     STAGE(TILE_ROWS, A_ALONG_DEPTH, next_a, tile_a)
     STAGE(TILE_COLUMNS, B_ALONG_DEPTH, next_b, tile_b)
-    // Before the barrier, or the compiler delays the loads to save registers.
+#if !ONE_TURN  // Before the barrier, or the compiler delays the loads to save registers.
     FETCH_BOTH(at_k + TILE_DEPTH)
+#endif
     BARRIER;
     multiply_tiles(tile_a, tile_b, exchange, sums);
     UNROLL for (i32 s = 0; s < SUMS_EACH; ++s) {
@@ -209,6 +210,9 @@ KERNEL(product, PRODUCT_PARAMETERS) {
         totals[s] += sum_in(tile[IN_TILE(SUM_SIDE, k, i)]);
       }
     }
+#if ONE_TURN
+    break;
+#endif
     BARRIER;
   }
 
