@@ -33,6 +33,8 @@ TEST_CASE("the fragments of tensor cores give the processor's gradients within T
           doctest::test_suite("devices")) {
   check_tiles({.rows = 128, .columns = 64, .depth = 16},
               {.tolerance = 2e-3, .options = {.allows_tf32 = true, .emulates_tensor_cores = true}});
+  check_tiles({.rows = 64, .columns = 16, .depth = 32},
+              {.tolerance = 2e-3, .options = {.allows_tf32 = true, .emulates_tensor_cores = true}});
 }
 
 // bfloat16 has three bits fewer than TF32, hence eight times its tolerance.
