@@ -18,7 +18,7 @@ struct counted_storage final : starling::messages::device_storage {
   void download(std::span<float> to) const override {
     if (has_failed) throw std::runtime_error("the device has failed");
     ++downloads;
-    std::ranges::iota(to, 0.0F);
+    std::iota(to.begin(), to.end(), 0.0F);
   }
 
   mutable int downloads = 0;
