@@ -152,7 +152,8 @@ class Words(Cli):
                 (["bench"], "(accepted: train, models, actors, trainers, virtual-time, gossip, "
                             "fedavg, "
                             "federated, aggregation, optimize, compress, envelope, masking, "
-                            "firmware, link, membership, scaling, knowledge, reinforcement)"),
+                            "firmware, link, membership, scaling, knowledge, reinforcement, "
+                            "devices)"),
                 (["bench", "frob"], "no subcommand frob"),
                 (["run"], ("FILE is required: Swarm file", "\nTry: starling run --help")),
                 (["run", "small.yaml", "--frob"], "--frob"),
