@@ -194,7 +194,8 @@ KERNEL(product, PRODUCT_PARAMETERS) {
       PREFETCH(PLACE(float, read) + c_index(batch, row, column));
     }
   }
-  for (i32 at_k = begin_k; at_k < end_k; at_k += TILE_DEPTH) {
+  // One turn has no condition: PoCL mistakes the branches after a barrier that may be skipped.
+  for (i32 at_k = begin_k; ONE_TURN || at_k < end_k; at_k += TILE_DEPTH) {
     STAGE(TILE_ROWS, A_ALONG_DEPTH, next_a, tile_a)
     STAGE(TILE_COLUMNS, B_ALONG_DEPTH, next_b, tile_b)
 #if !ONE_TURN  // Before the barrier, or the compiler delays the loads to save registers.
