@@ -3,6 +3,7 @@
 #include <array>
 #include <charconv>
 #include <format>
+#include <memory>
 #include <ranges>
 #include <utility>
 
@@ -17,8 +18,8 @@ constexpr std::array<std::string_view, 3> precision_names{"float32", "tf32", "bf
 /// 0 unless it is a number from 1 to `most`.
 std::size_t count_in(std::string_view word, std::size_t most) {
   std::size_t count = 0;
-  const char* const end = word.data() + word.size();
-  return std::from_chars(word.data(), end, count).ptr == end && count <= most ? count : 0;
+  const char* const stop = std::from_chars(word.data(), word.data() + word.size(), count).ptr;
+  return stop == std::to_address(word.end()) && count <= most ? count : 0;
 }
 
 }  // namespace

@@ -43,7 +43,8 @@ std::string launch_text(const launch& one) {
   if (is_tiled(one)) {
     text += std::format(" {}, tiles {}", product_text(one.kernel), tiling_text(one.kernel));
   } else {
-    for (const auto& [name, value] : one.kernel.constants) text += ' ' + name + '=' + value;
+    for (const auto& [name, value] : one.kernel.constants)
+      text += std::format(" {}={}", name, value);
   }
   return text + std::format(", grid {}", one.blocks);
 }

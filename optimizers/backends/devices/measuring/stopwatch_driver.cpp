@@ -57,7 +57,9 @@ class launch_profiler final : public profiling_device {
     std::vector<launch> launches;
 
     void replay() const override {
-      if (owner->replays_left_ == 0 || --owner->replays_left_ > 0) {
+      const bool is_timed = owner->replays_left_ == 1;
+      if (owner->replays_left_ > 0) --owner->replays_left_;
+      if (!is_timed) {
         whole->replay();
         return;
       }
