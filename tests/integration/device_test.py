@@ -49,8 +49,8 @@ class Device(standing.Standing):
         return fleet
 
     def test_a_run_names_its_device_and_learns_as_on_the_processor(self):
-        expected = self.result()
-        found = self.result("strategy.device=opencl:0")
+        expected = self.result("rounds.max=40")
+        found = self.result("strategy.device=opencl:0", "rounds.max=40")
         self.assertRegex(self.said, "the nodes train on .*OpenCL")
         self.assertAlmostEqual(found["loss"], expected["loss"], delta=0.01)
         self.assertGreater(found["accuracy"], 0.3)

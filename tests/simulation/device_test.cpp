@@ -114,7 +114,7 @@ const swarm_text saving_adam{.rest = in_star + "checkpoint: {every: 2, path: sav
 
 TEST_CASE("every topology trains on a device as on the processor, all nodes at once" *
           doctest::test_suite("devices")) {
-  for (const std::string kind : {"star", "gossip", "ring", "mesh", "hierarchical, fanout: 3"})
+  for (const std::string kind : {"star", "gossip", "ring", "mesh", "hierarchical, branching: 3"})
     check_against_processor({.rest = "topology: {kind: " + kind + "}"});
 }
 
