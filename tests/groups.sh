@@ -65,7 +65,7 @@ group torch 2 \
   '^optimizers/.*/(torch|models|gradient)/|/torch_test' \
   'libtorch-dev' \
   -DSTARLING_TORCH=ON
-group devices 15 \
+group devices 40 \
   '^(tests/)?optimizers/.*/(devices|kernels)/|^(tests/\w+|actors/core)/device' \
   'libclblast1 pocl-opencl-icd oclgrind libclblast-dev opencl-c-headers'
 group formal 2 \
