@@ -22,7 +22,7 @@ import torch
 from torch.nn import functional
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "models"))
-import pytorch as networks  # pylint: disable=wrong-import-position
+import pytorch as networks  # noqa: E402
 
 STEPS, BATCH, RATE, STREAMS = 5, 32, 0.01, 10
 networks.TEXTS["gpt-medium"] = (12, 768, 12, 50257, 1024, True)
