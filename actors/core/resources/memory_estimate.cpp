@@ -76,15 +76,16 @@ void move_to_device(memory_estimate& memory, const plan& run, const workload& si
                     const process_load& load, const training_memory& training) {
   const double model = static_cast<double>(sizes.parameters) * sizeof(float);
   const double update = static_cast<double>(sizes.trained) * sizeof(float);
+  const double step = sizes.device_step.value_or(0);
   const double moments = load.trainers * training.moments;
   const double in_round =
       std::min(load.trainers, std::ceil(load.nodes * run.options.rounds.sample));
   // A round's new moments exist beside the old ones.
   memory.device = memory.data + memory.models + memory.optimizer +
-                  whole_bytes(in_round * (training.moments + *sizes.device_step));
+                  whole_bytes(in_round * (training.moments + step));
   const double trainers = certain_trainers(run, sizes, load);
-  memory.device_certain = whole_bytes(model + trainers * (training.moments + update) +
-                                      (trainers > 0 ? *sizes.device_step : 0));
+  memory.device_certain =
+      whole_bytes(model + trainers * (training.moments + update) + (trainers > 0 ? step : 0));
   memory.device = std::max(memory.device, memory.device_certain);
   memory.optimizer -= std::min(memory.optimizer, whole_bytes(moments));
   memory.gradients = memory.activations = 0;

@@ -18,14 +18,16 @@ std::vector<devices::device_figure> figures_of(const std::shared_ptr<devices::de
   return all;
 }
 
-const devices::swarm_case two_perceptrons{.model = "mlp", .nodes = 2};
+devices::swarm_case two_perceptrons() {
+  return {.model = "mlp", .nodes = 2};
+}
 
 }  // namespace
 
 TEST_CASE("a benchmark checks and times rounds and rules" * doctest::test_suite("devices")) {
   for (const auto& on : support::devices()) {
     const auto swarm =
-        figures_of(on, two_perceptrons, {measured_part::checks, measured_part::rounds});
+        figures_of(on, two_perceptrons(), {measured_part::checks, measured_part::rounds});
     REQUIRE(swarm.size() == 3);
     CHECK(swarm[0].values.at(0) < 1e-4);
     CHECK(swarm[1].labels.at(0).second == "mean");
@@ -35,7 +37,7 @@ TEST_CASE("a benchmark checks and times rounds and rules" * doctest::test_suite(
 }
 
 TEST_CASE("a benchmark rejects a device that computes nothing") {
-  CHECK_THROWS_WITH(figures_of(support::idle_device(), two_perceptrons, {measured_part::checks}),
+  CHECK_THROWS_WITH(figures_of(support::idle_device(), two_perceptrons(), {measured_part::checks}),
                     doctest::Contains("on the processor"));
   CHECK_THROWS_WITH(
       figures_of(support::idle_device(), devices::rules_case{.rows = 6, .columns = 300}, {}),
@@ -48,9 +50,9 @@ TEST_CASE("a benchmark lists each launch, and tries other tilings for each produ
     return one.labels.at(0).second.starts_with("product");
   };
   // Two layers forward, the way back through the second, and two gradients.
-  CHECK(std::ranges::count_if(figures_of(on, two_perceptrons, {measured_part::launches}),
+  CHECK(std::ranges::count_if(figures_of(on, two_perceptrons(), {measured_part::launches}),
                               is_product) == 5);
-  const auto tiles = figures_of(on, two_perceptrons, {measured_part::tiles});
+  const auto tiles = figures_of(on, two_perceptrons(), {measured_part::tiles});
   CHECK(tiles.size() == 5);
   for (const auto& one : tiles) {
     CHECK(one.values.at(0) <= one.limit);

@@ -75,7 +75,7 @@ void check_rule(gpu::device& on, const aggregation_options& options, const round
   INFO(name, ", kind ", how.of, ", origin ", how.has_origin, ", marks ", how.has_marks);
   random_source random(how.columns + std::to_underlying(how.of));
   for (std::uint64_t round = 0; round < (here->carries_state() ? 3U : 1U); ++round) {
-    if (round == 2) REQUIRE(there->recall(there->memory().value()));
+    if (round == 2) REQUIRE(there->recall(there->memory().value_or(std::vector<std::byte>())));
     const auto all = drawn_round(random, how);
     aggregation::account wanted_shares{.sampled = 50}, found_shares{.sampled = 50};
     aggregation::round_context context{
