@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <string>
 #include <vector>
 
@@ -105,10 +106,15 @@ std::string rejection_of(const swarm_options& options, const actors::plug_ins& o
   return "accepted";
 }
 
-const std::string in_star = "topology: {kind: star}\n";
-const swarm_text saving_adam{.rest = in_star + "checkpoint: {every: 2, path: saved}",
-                             .strategy = "kind: adam, learning_rate: 0.01",
-                             .rounds = "max: 6"};
+std::string in_star(const std::string& rest) {
+  return "topology: {kind: star}\n" + rest;
+}
+
+swarm_text saving_adam() {
+  return {.rest = in_star("checkpoint: {every: 2, path: saved}"),
+          .strategy = "kind: adam, learning_rate: 0.01",
+          .rounds = "max: 6"};
+}
 
 }  // namespace
 
@@ -127,12 +133,11 @@ TEST_CASE("strategies and their wrappers train on a device as on the processor" 
     check_against_processor({.strategy = strategy});
   for (const std::string exchange :
        {"overlap: true, flush: false", "fragments: 2", "compression: fp16"})
-    check_against_processor({.rest = in_star + "exchange: {" + exchange + "}"});
+    check_against_processor({.rest = in_star(std::format("exchange: {{{}}}", exchange))});
   check_against_processor(
       {.rest = "topology: {kind: ring}\nexchange: {overlap: true, flush: false}"});
-  check_against_processor({.rest = in_star + "server: {kind: nesterov}"});
-  check_against_processor(
-      {.rest = in_star + "secure_aggregation: {enabled: true, bucket_size: 6}"});
+  check_against_processor({.rest = in_star("server: {kind: nesterov}")});
+  check_against_processor({.rest = in_star("secure_aggregation: {enabled: true, bucket_size: 6}")});
 }
 
 TEST_CASE("Ditto's personal models train on a device beside the joint one" *
@@ -152,8 +157,10 @@ TEST_CASE("attackers and a robust rule do on a device what they do on the proces
           doctest::test_suite("devices")) {
   for (const std::string attack :
        {"label_flip", "backdoor", "backdoor, from_round: 3", "sign_flip", "inner_product"}) {
-    check_against_processor({.rest = in_star + "aggregation: {rule: trimmed_mean, byzantine: 1}\n" +
-                                     "adversaries: {count: 2, attack: " + attack + "}"});
+    check_against_processor(
+        {.rest = in_star(std::format("aggregation: {{rule: trimmed_mean, byzantine: 1}}\n"
+                                     "adversaries: {{count: 2, attack: {}}}",
+                                     attack))});
   }
 }
 
@@ -163,8 +170,9 @@ TEST_CASE("100 nodes of a star come in one batch, and only the last model is dow
     for (const auto& device : support::devices()) {
       device_run run{device};
       const auto result =
-          run({.rest = in_star + "evaluation: {every: 1}\naggregation: {rule: " + rule +
-                       "}\nserver: {kind: nesterov}",
+          run({.rest = in_star(std::format("evaluation: {{every: 1}}\naggregation: {{rule: {}}}\n"
+                                           "server: {{kind: nesterov}}",
+                                           rule)),
                .strategy = "kind: adam",
                .swarm = "nodes: 100"});
       CHECK(run.counters->device_batches == 4);
@@ -178,7 +186,7 @@ TEST_CASE("100 nodes of a star come in one batch, and only the last model is dow
 
 TEST_CASE("on a device, virtual and real time give the same bits, also after a crash" *
           doctest::test_suite("devices")) {
-  const swarm_text text{.rest = in_star + "faults: {crashes: [{node: 2, round: 3}]}",
+  const swarm_text text{.rest = in_star("faults: {crashes: [{node: 2, round: 3}]}"),
                         .strategy = "kind: adam",
                         .rounds = "max: 4, deadline: 500ms, deadlines_missed_max: 100"};
   for (const auto& device : support::devices()) {
@@ -194,23 +202,23 @@ TEST_CASE("a checkpoint continues with the same bits on a device, and on the oth
           doctest::test_suite("devices")) {
   for (const auto& device : support::devices()) {
     device_run whole{device};
-    const auto unbroken = whole(saving_adam);
+    const auto unbroken = whole(saving_adam());
     const auto saved = std::make_shared<const actors::checkpoint>(whole.written.at(0));
-    CHECK(device_run{.device = device, .resumed = saved}(saving_adam).model == unbroken.model);
+    CHECK(device_run{.device = device, .resumed = saved}(saving_adam()).model == unbroken.model);
 
     device_run plain;
-    plain(saving_adam);
+    plain(saving_adam());
     const auto of_processor = std::make_shared<const actors::checkpoint>(plain.written.at(0));
-    check_close(device_run{.device = device, .resumed = of_processor}(saving_adam),
-                device_run{.device = nullptr, .resumed = saved}(saving_adam));
+    check_close(device_run{.device = device, .resumed = of_processor}(saving_adam()),
+                device_run{.device = nullptr, .resumed = saved}(saving_adam()));
   }
 }
 
 TEST_CASE("a device that fails at any call fails the run, and its checkpoint continues" *
           doctest::test_suite("devices")) {
   for (const auto& device : support::devices()) {
-    const auto unbroken = device_run{device}(saving_adam);
-    auto endless = saving_adam;
+    const auto unbroken = device_run{device}(saving_adam());
+    auto endless = saving_adam();
     endless.rounds = "max: 100000";
     for (const bool virtual_time : {false, true}) {
       for (std::int64_t calls = 0; calls < 40; calls += 3) {
@@ -223,7 +231,7 @@ TEST_CASE("a device that fails at any call fails the run, and its checkpoint con
         for (const auto& saved : run.written) {
           if (saved.round.value >= 6) continue;
           device_run next{.device = device, .resumed = std::make_shared<actors::checkpoint>(saved)};
-          CHECK(next(saving_adam).model == unbroken.model);
+          CHECK(next(saving_adam()).model == unbroken.model);
         }
         CHECK_FALSE(run.written.empty());
       }
@@ -253,7 +261,7 @@ TEST_CASE("a device that is too small, or computes wrongly, is rejected before r
     const auto without_doubles = std::make_shared<small_device>(device);
     without_doubles->told.memory_bytes = UINT64_MAX;
     own.device = optimizers::devices::for_run(without_doubles);
-    const auto krum = options_of({in_star + "aggregation: {rule: krum, byzantine: 1}"}, true);
+    const auto krum = options_of({in_star("aggregation: {rule: krum, byzantine: 1}")}, true);
     CHECK(rejection_of(krum, own).contains("has no doubles, which the rule krum needs"));
     own.device = optimizers::devices::for_run(std::make_shared<wrong_device>(device));
     CHECK(rejection_of(options, own).contains("and the processor disagree"));

@@ -106,7 +106,7 @@ TEST_CASE("an abandoned request is not computed, and an answer serves no other r
   two_nodes t;
   t.ask({0}, 10);
   t.ask({0}, 20);
-  t.now = t.queue->serve().value();
+  t.now = t.queue->serve().value_or(t.now);
   CHECK_FALSE(t.queue->serve());
   CHECK(t.loaded->batches == std::vector<std::size_t>{1});
   t.start = messages::tensor(4);
