@@ -240,7 +240,7 @@ TEST_CASE("strategy.device takes the number of a GPU") {
   const auto& work = std::get<starling::strategy::sgd>(file->options.strategy).work;
   CHECK(work.device == starling::strategy::device::cuda);
   CHECK(work.device_number == 1);
-  CHECK(deploy::find_key("strategy.device")->write(file->options).value().contains("cuda:1"));
+  CHECK(deploy::find_key("strategy.device")->write(file->options).value_or("").contains("cuda:1"));
   for (const std::string wrong : {"cpu:1", "cuda:", "cuda:-1", "cuda:1x", "opencl:256"})
     CHECK(refusal("strategy: {device: '" + wrong + "'}").contains("names no device"));
 }
