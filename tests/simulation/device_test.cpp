@@ -26,6 +26,8 @@ struct swarm_text {
   std::string strategy = "kind: sgd";
   std::string swarm = "nodes: 6";
   std::string rounds = "max: 4";
+  /// The last round's work ahead is never used, so the run need not wait for the device to do it.
+  bool drops_last_work = false;
 };
 
 swarm_options options_of(const swarm_text& text, bool on_device) {
@@ -69,14 +71,16 @@ struct device_run {
 };
 
 /// Twelve steps with gradients within 1e-4, also where Adam divides by them.
-void check_close(const run_result& found, const run_result& expected) {
+void check_close(const run_result& found, const run_result& expected,
+                 std::uint64_t dropped_max = 0) {
   REQUIRE(found.model.size() == expected.model.size());
   float apart = 0;
   for (std::size_t i = 0; i < found.model.size(); ++i)
     apart = std::max(apart, std::abs(found.model.values()[i] - expected.model.values()[i]));
   CHECK(found.model.all_finite());
   CHECK(apart < 1e-3);
-  CHECK(found.samples == expected.samples);
+  CHECK(found.samples <= expected.samples);
+  CHECK(found.samples + dropped_max >= expected.samples);
   REQUIRE(found.per_round.size() == expected.per_round.size());
   CHECK(found.loss == doctest::Approx(expected.loss).epsilon(1e-3));
   const auto& last = expected.per_round.back();
@@ -91,7 +95,7 @@ void check_against_processor(const swarm_text& text, std::uint64_t requests = 1)
   const auto expected = device_run{}(text);
   for (const auto& device : support::devices()) {
     device_run run{device};
-    check_close(run(text), expected);
+    check_close(run(text), expected, text.drops_last_work ? expected.samples / 4 : 0);
     CHECK(run.counters->device_requests == run.counters->device_batches * 6 * requests);
     CHECK(run.counters->device_batches >= 4);
   }
@@ -131,11 +135,14 @@ TEST_CASE("strategies and their wrappers train on a device as on the processor" 
         "kind: scaffold", "kind: feddyn", "kind: fednova", "kind: sgd, personal: [bias]",
         "kind: sgd, trainable: [bias]", "kind: sgd, class_weights: balanced"})
     check_against_processor({.strategy = strategy});
-  for (const std::string exchange :
-       {"overlap: true, flush: false", "fragments: 2", "compression: fp16"})
+  for (const std::string exchange : {"fragments: 2", "compression: fp16"})
     check_against_processor({.rest = in_star(std::format("exchange: {{{}}}", exchange))});
-  check_against_processor(
-      {.rest = "topology: {kind: ring}\nexchange: {overlap: true, flush: false}"});
+  for (const char* kind : {"star", "ring"}) {
+    check_against_processor(
+        {.rest =
+             std::format("topology: {{kind: {}}}\nexchange: {{overlap: true, flush: false}}", kind),
+         .drops_last_work = true});
+  }
   check_against_processor({.rest = in_star("server: {kind: nesterov}")});
   check_against_processor({.rest = in_star("secure_aggregation: {enabled: true, bucket_size: 6}")});
 }
