@@ -146,11 +146,11 @@ class row_matrix {
 
   const kernels::workers* threads_;
   device_pointer device_;
-  std::vector<messages::tensor> owned_;  // keeps alive the rows that nobody else does
+  std::vector<messages::tensor> owned_;      // keeps alive the rows that nobody else does
   std::vector<messages::tensor> on_device_;  // as rows_.stored, which is null until `floats`
   mutable std::vector<messages::tensor> mixed_on_device_;  // m, or empty until they are needed
-  mutable kernels::rows rows_;           // stored: the rows, then the origin once rows shrink
-  std::vector<double> mixing_;           // as rows_.mixing, in double; empty: nothing mixed
+  mutable kernels::rows rows_;  // stored: the rows, then the origin once rows shrink
+  std::vector<double> mixing_;  // as rows_.mixing, in double; empty: nothing mixed
   bool origin_stored_ = false;
 };
 
